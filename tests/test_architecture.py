@@ -345,18 +345,27 @@ def test_decisions_are_numbered_sentences() -> None:
 def test_the_reference_lists_every_verb_of_the_register() -> None:
     text = (ROOT / "docs" / "register-entries.md").read_text(encoding="utf-8")
     verbs = {
-        *timeline._TELL,
-        *entry_text.TELL,
-        *brief_entry_text.TELL,
+        *timeline._DESCRIBERS,
+        *entry_text.ENTRY_TEXTS,
+        *brief_entry_text.ENTRY_DESCRIBERS,
         *meetings_entry_text._ENTRY_DESCRIBERS,
         *access_entry_text._SENTENCES,
     }
-    verbs |= {*deliberation_entry_text.TELL, *nearby_entry_text.TELL, *care_entry_text.TELL, *press_entry_text.TELL}
-    verbs |= press_methods.TELL.keys()
-    verbs |= sharing_entry_text.TELL.keys()
-    verbs |= {*associations.TELL, *lessons.TELL}
-    verbs |= culture_entry_text.TELL.keys()
-    verbs |= {*governance_entry_text.TELL, *mediation_entry_text.TELL, *election_entry_text.TELL}
-    verbs |= collective_entry_text.TELL.keys()
+    verbs |= {
+        *deliberation_entry_text.DESCRIBERS,
+        *nearby_entry_text.ENTRY_TEXTS,
+        *care_entry_text.SENTENCES,
+        *press_entry_text.ENTRY_TEXTS,
+    }
+    verbs |= press_methods.ENTRY_TEXTS.keys()
+    verbs |= sharing_entry_text.ENTRY_TEXTS.keys()
+    verbs |= {*associations.ENTRY_TEXTS, *lessons.ENTRY_TEXTS}
+    verbs |= culture_entry_text.ENTRY_TEXTS.keys()
+    verbs |= {
+        *governance_entry_text.ENTRY_SENTENCES,
+        *mediation_entry_text.ENTRY_TITLES,
+        *election_entry_text.ENTRY_SENTENCES,
+    }
+    verbs |= collective_entry_text.ENTRY_TITLES.keys()
     assert len(verbs) > 40
     assert not [verb for verb in sorted(verbs) if f"| `{verb}` |" not in text]

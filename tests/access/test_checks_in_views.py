@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.collective.models import Books, Payout, Portion, Stake, Statement
-from mulin.apps.nearby.desk.facility import get_facility
+from mulin.apps.nearby.desk.facility import get_editable_facility_or_404
 from mulin.apps.surveys.models import Survey
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.core import gate
@@ -261,7 +261,9 @@ def test_pages_of_a_survey(town):
     return {"here": town.make(Survey, state="open", thread=town.make(Thread, public=True))}
 
 
-@pages_table(Facility, "STAFF", keep=lambda viewer, row: get_facility(SimpleNamespace(viewer=viewer), row.uuid))
+@pages_table(
+    Facility, "STAFF", keep=lambda viewer, row: get_editable_facility_or_404(SimpleNamespace(viewer=viewer), row.uuid)
+)
 def test_pages_of_a_facility(town):
     """They all need a street map, so the function that finds their row is asked instead."""
     return {"here": town.make(Facility, need="library")}

@@ -68,8 +68,8 @@ def test_no_action_has_two_lines() -> None:
 
 def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
     assert actions_in_source() >= {
-        "mulin.apps.sharing.actions.lending.lend",
-        "mulin.apps.mediation.actions.sign",
+        "mulin.apps.sharing.actions.lending.lend_copy",
+        "mulin.apps.mediation.actions.record_agreement_signing",
         "mulin.core.access.actions.roles.grant_role",
         "mulin.core.jobs.enqueue_job",
         "mulin.core.notifications.following.follow_thread",

@@ -124,14 +124,14 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
     acting = {"by": world.worker, "now": timezone.now()}
     said = [(world.wang, "灯不亮"), (world.wang, "门坏了"), (world.li, "水管漏")]
     first, second, judged = (
-        intake.record(
+        intake.record_voice(
             words=words, channel="counter", place=world.door, speaker=intake.Speaker(person=person), **acting
         ).voice.thread.number
         for person, words in said
     )
     wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=judged, ask=world.property, **wording, **acting)
-    answering.explain(number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
+    answering.explain_cannot_be_done(number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
     wang, li, worker = world.wang.uuid, world.li.uuid, signed_in("gh-worker", "worker", world.gh)
     slips = {"number": [first, second], "key": "run"}
     cases = [
@@ -161,7 +161,7 @@ def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:
 def test_saving_the_waiting_voices_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
     worker, counts = signed_in("gh-worker", "worker", world.gh), []
     for words in ("灯不亮", "门坏了", "水管漏"):
-        intake.record(by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door)
+        intake.record_voice(by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door)
         with CaptureQueriesContext(connection) as sent:
             assert words in worker.get("/desk/voices/?save=csv").text
         counts.append(len(sent))

@@ -37,7 +37,7 @@ READERS: tuple[Callable[[str], object], ...] = (
         typed.parse_percent,
         typed.parse_counted_quantity,
         costs.parse_amount,
-        measures.rise,
+        measures.parse_percent_increase,
     ),
 )
 

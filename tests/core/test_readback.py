@@ -11,7 +11,7 @@ from django import forms
 from django.test import Client
 from lxml import html
 
-from mulin.apps.collective.forms import RiseField
+from mulin.apps.collective.forms import RentIncreaseField
 from mulin.apps.collective.member_forms import SharesField
 from mulin.apps.nearby.forms.desk import HoursField
 from mulin.core.fields import AmountField, AreaField, ClockField, MomentField, PhoneField
@@ -22,7 +22,7 @@ from tests.world import build
 class Everything(forms.Form):
     sum = AmountField(required=False)
     area = AreaField()
-    rise = RiseField(required=False)
+    rise = RentIncreaseField(required=False)
     shares = SharesField(required=False)
     hours = HoursField()
     clock = ClockField(required=False)

@@ -10,7 +10,7 @@ from mulin.apps.deliberation.rules import speaking
 from mulin.apps.deliberation.rules.state import Room
 from mulin.apps.governance import queries
 from mulin.apps.governance.models import Demand
-from mulin.apps.governance.rules import next_due
+from mulin.apps.governance.rules import compute_next_meeting_deadline
 from mulin.core.groups.serving import ServingMember
 from mulin.core.meetings.actions import reckoning
 from mulin.core.meetings.actions.eligibility import NoVote, require_eligible_voter
@@ -71,7 +71,7 @@ def speeches_each(count, procedure):
     room = Room()
     try:
         for n in range(count):
-            room = speaking.spoken(room, held, EntryData("spoken", "", "", START, fact | {"act": str(n)}))
+            room = speaking.apply_speech_given(room, held, EntryData("spoken", "", "", START, fact | {"act": str(n)}))
     except Refusal:
         return False
     return True
@@ -137,7 +137,8 @@ def _needed(procedure):
         representatives=lambda *_: [ServingMember(None, "代表")] * 41,
     ):
         return {
-            one.way: one.needed for one in queries.support(Demand(pk=0, place=place, area=place, body="assembly"), DAY)
+            one.way: one.needed
+            for one in queries.count_demand_support(Demand(pk=0, place=place, area=place, body="assembly"), DAY)
         }
 
 
@@ -151,7 +152,7 @@ def demand_representatives(signed, procedure):
 
 def every_months(day, procedure):
     """The last meeting was in November 2026."""
-    return date.fromisoformat(day) <= next_due(DAY, procedure.every_months, DAY)
+    return date.fromisoformat(day) <= compute_next_meeting_deadline(DAY, procedure.every_months, DAY)
 
 
 def powers(changes, procedure):

@@ -13,7 +13,7 @@ from tests.laws.rule import Rule
 @pytest.mark.django_db
 def test_a_lease_runs_for_twenty_years_at_most(client):
     def allows(last):
-        return not rent.is_too_long(rent.Terms(date(2026, 5, 1), last, 1))
+        return not rent.exceeds_legal_term(rent.RentTerms(date(2026, 5, 1), last, 1))
 
     rule = Rule("lease", "二十年", "《民法典》第 705 条", allows, date(2046, 4, 30), date(2046, 5, 1))
     rule.check()

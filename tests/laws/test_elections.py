@@ -9,7 +9,7 @@ import pytest
 from django.test import Client
 
 from mulin.apps.election.rules import ballots, preparing, voting
-from mulin.apps.election.rules.state import Notice, Objection, Papers, State, Vote
+from mulin.apps.election.rules.state import BallotFigures, ElectionState, Notice, Objection, Vote
 from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.refusals import Refusal
@@ -20,7 +20,7 @@ from tests.world import build
 
 
 def state(code, **facts):
-    return State(SHIPPED[code], NOW, "礼堂", {"member": 5}, **facts)
+    return ElectionState(SHIPPED[code], NOW, "礼堂", {"member": 5}, **facts)
 
 
 def passes(step, *arguments):
@@ -38,7 +38,7 @@ def seats(n, code):
         "starts_at": NOW.isoformat(),
         "room": "",
     }
-    return passes(preparing.opened, fact)
+    return passes(preparing.build_initial_election_state, fact)
 
 
 def hung(days, code):
@@ -46,11 +46,11 @@ def hung(days, code):
 
 
 def list_in_time(days, code):
-    return not list(ballots.against_list(hung(days, code), 9))
+    return not list(ballots.list_voter_list_obstacles(hung(days, code), 9))
 
 
 def objects(days, code):
-    return passes(preparing.objected, hung(days, code), {"on": str(TODAY)}, NOW)
+    return passes(preparing.apply_list_objected, hung(days, code), {"on": str(TODAY)}, NOW)
 
 
 def ruling_in_time(days, code):
@@ -72,7 +72,7 @@ def proposed(n, code):
         "woman": True,
         "kin": [],
     }
-    return passes(preparing.nominated, state(code), fact, NOW)
+    return passes(preparing.apply_candidate_nominated, state(code), fact, NOW)
 
 
 def ballot(names, seats=5, vote=1):
@@ -82,15 +82,15 @@ def ballot(names, seats=5, vote=1):
 def enough(seats):
     def asked(n, code):
         free = replace(state(code), rules=replace(SHIPPED[code], woman="free"))
-        return not list(ballots.too_few(free, ballot(n, seats)))
+        return not list(ballots.describe_candidate_shortages(free, ballot(n, seats)))
 
     return asked
 
 
 def valid(voted, code):
     """Of sixty."""
-    vote = Vote(1, ballot(6), 60, boxes={1: Papers(voted, 0, 60 - voted, voted)})
-    return not voting.judged(state(code), vote, 60, None).faults
+    vote = Vote(1, ballot(6), 60, boxes={1: BallotFigures(voted, 0, 60 - voted, voted)})
+    return not voting.compute_turnout_and_faults(state(code), vote, 60, None).faults
 
 
 def wins(vote):

@@ -8,7 +8,7 @@ import pytest
 from django.db import transaction
 
 from mulin.apps.governance.actions import demands, mandates, reviews
-from mulin.apps.governance.rules import grade
+from mulin.apps.governance.rules import compute_appraisal_grade
 from mulin.core.groups.serving import list_serving_members
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
@@ -23,14 +23,16 @@ def dismissed_after(times, town):
         chair = supervisor(town.gh)
         for n in range(times):
             sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=n - 2)).open(chair)
-            reviews.rate(votes={sitting.row.roll.get(capacity="committee"): (2, 0, 3)}, confirmed=True, **sitting.how)
+            reviews.record_committee_ratings(
+                votes={sitting.row.roll.get(capacity="committee"): (2, 0, 3)}, confirmed=True, **sitting.how
+            )
         dismissed = not list_serving_members("committee", town.gh.path, TODAY)
         transaction.set_rollback(not dismissed)
     return dismissed
 
 
 def called_in_time(days, town):
-    demand = demands.start(
+    demand = demands.start_meeting_demand(
         place=town.gh, body="assembly", topic="电梯", person=person(f"居民{days}", town.door), **ACTING
     )
     return TODAY + timedelta(days) <= demand.due_on
@@ -38,7 +40,9 @@ def called_in_time(days, town):
 
 def mandate_lasts(until, town):
     try:
-        mandates.grant(place=town.gh, subjects=["report"], record="记录本", starts_on=TODAY, ends_on=until, **ACTING)
+        mandates.record_mandate(
+            place=town.gh, subjects=["report"], record="记录本", starts_on=TODAY, ends_on=until, **ACTING
+        )
     except Refusal:
         return False
     return True
@@ -47,7 +51,14 @@ def mandate_lasts(until, town):
 RULES = {
     "rating": [
         Rule("dismissal", "连续两次不称职", "《城市居民委员会组织法》第 37 条", dismissed_after, 2, 1),
-        Rule("unfit", "超过一半", "本地做法", lambda votes, _town: grade(0, votes, 32) == "unfit", 17, 16),
+        Rule(
+            "unfit",
+            "超过一半",
+            "本地做法",
+            lambda votes, _town: compute_appraisal_grade(0, votes, 32) == "unfit",
+            17,
+            16,
+        ),
     ],
     "demand": [Rule("calling", "30 天内", "本地做法", called_in_time, 30, 31)],
     "mandate": [Rule("term", "最长五年", "本地做法", mandate_lasts, date(2031, 11, 24), date(2031, 11, 25))],

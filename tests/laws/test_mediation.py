@@ -7,14 +7,14 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.mediation.rules import State, step
+from mulin.apps.mediation.rules import MediationState, apply_mediation_entry
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.nouns import NOW, TODAY
 from tests.laws.rule import Rule
 
 BOTH, ONE = frozenset({1, 2}), frozenset({1})
-DRAFTED = State(parties=BOTH, agreed=BOTH, session_on=TODAY, draft=1, perform_by=TODAY, moved_on=TODAY)
+DRAFTED = MediationState(parties=BOTH, agreed=BOTH, session_on=TODAY, draft=1, perform_by=TODAY, moved_on=TODAY)
 FACT = {
     "on": str(TODAY),
     "perform_by": str(TODAY),
@@ -28,7 +28,7 @@ FACT = {
 
 def takes(verb, fact=None, **state):
     try:
-        step(replace(DRAFTED, **state), EntryData(verb, "", "", NOW, FACT | (fact or {})))
+        apply_mediation_entry(replace(DRAFTED, **state), EntryData(verb, "", "", NOW, FACT | (fact or {})))
     except Refusal:
         return False
     return True

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from mulin.apps.deliberation.paper.before import how_to_speak
+from mulin.apps.deliberation.paper.before import describe_speaking_rules
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules.usual import COUNCIL, DEFAULT_PROCEDURES
 from mulin.core.meetings.rules.wording import list_procedure_figures
@@ -185,4 +185,4 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
 
 
 def test_the_notice_does_not_round_a_local_speaking_time():
-    assert "每次 1:30 分钟" in how_to_speak(replace(COUNCIL, speech_seconds=90))
+    assert "每次 1:30 分钟" in describe_speaking_rules(replace(COUNCIL, speech_seconds=90))

@@ -11,9 +11,16 @@ from django.test import Client
 
 from mulin.apps.voice.actions import intake, petitions
 from mulin.apps.voice.models import Petition, Voice
-from mulin.apps.voice.personal_data import release
-from mulin.apps.voice.queries.petitions import letters
-from mulin.apps.voice.rules.petition import ACCEPTED, ANSWERED, DECLINED, EXTENDED, Limits, fold
+from mulin.apps.voice.personal_data import erase_voice
+from mulin.apps.voice.queries.petitions import build_petition_letters
+from mulin.apps.voice.rules.petition import (
+    ACCEPTED,
+    ANSWERED,
+    DECLINED,
+    EXTENDED,
+    PetitionLimits,
+    fold_petition_entries,
+)
 from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Viewer
@@ -37,7 +44,7 @@ class Complaint:
 
     def __init__(self, world: World, *aside: str) -> None:
         self.by = world.clerk
-        self.voice = intake.record(
+        self.voice = intake.record_voice(
             by=world.worker,
             now=NOON,
             words="征地补偿没有给够",
@@ -46,22 +53,22 @@ class Complaint:
             speaker=intake.Speaker(person=world.wang),
         ).voice
         self.number = self.voice.thread.number
-        petitions.receive(number=self.number, aside=aside, by=world.worker, now=NOON)
+        petitions.receive_petition(number=self.number, aside=aside, by=world.worker, now=NOON)
 
     def write(self, verb: str, day: int, days: int = 0) -> None:
-        petitions.issue(
+        petitions.issue_petition_letter(
             number=self.number, verb=verb, text=TEXT, authority="区人民政府", days=days, by=self.by, now=later(days=day)
         )
 
     def send(self, verb: str, day: int, days: int = 0) -> Complaint:
         self.write(verb, day, days)
-        petitions.serve(
+        petitions.record_letter_served(
             number=self.number, on=to_local_date(later(days=day)), way="hand", by=self.by, now=later(days=day)
         )
         return self
 
     def in_time(self) -> bool:
-        return not letters(load_thread_entries(self.voice.thread))[-1].late
+        return not build_petition_letters(load_thread_entries(self.voice.thread))[-1].late
 
     def due(self) -> list[int]:
         return [
@@ -89,7 +96,10 @@ def extended(total: int, world: World) -> bool:
 
 def reviewable(day: int, world: World) -> bool:
     complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 10)
-    return to_local_date(later(days=10 + day)) <= fold(load_thread_entries(complaint.voice.thread)).review_by
+    return (
+        to_local_date(later(days=10 + day))
+        <= fold_petition_entries(load_thread_entries(complaint.voice.thread)).review_by
+    )
 
 
 RULES = [
@@ -145,7 +155,7 @@ def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) 
             complaint.write(ACCEPTED, 1)
     assert not gate.filter_visible(Voice.objects.all(), accused, "search")
     with pytest.raises(Http404):
-        intake.withdraw(number=complaint.number, by=accused, now=NOON)
+        intake.withdraw_voice(number=complaint.number, by=accused, now=NOON)
 
 
 def test_somebody_must_be_left_to_handle_it(world: World) -> None:
@@ -158,15 +168,15 @@ def test_local_limits_are_shorter_and_leave_earlier_complaints_alone(world: Worl
     earlier = Complaint(world)
     local = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="只能定得更短"):
-        petitions.set_limits(limits=Limits(15, 61, 30), **local)
-    petitions.set_limits(limits=Limits(15, 45, 30), **local)
+        petitions.set_petition_limits(limits=PetitionLimits(15, 61, 30), **local)
+    petitions.set_petition_limits(limits=PetitionLimits(15, 45, 30), **local)
     assert (earlier.send(ACCEPTED, 0).due(), Complaint(world).send(ACCEPTED, 0).due()) == ([60], [45])
 
 
 def test_erasure_takes_the_letters_and_ends_the_task(world: World) -> None:
     by_slip, by_request = (Complaint(world).send(ACCEPTED, 0) for _n in range(2))
-    intake.withdraw(number=by_slip.number, by=Viewer(slips=frozenset({by_slip.number})), now=NOON, forget=True)
-    release(Voice.objects.get(pk=by_request.voice.pk), by=SYSTEM, now=NOON)
+    intake.withdraw_voice(number=by_slip.number, by=Viewer(slips=frozenset({by_slip.number})), now=NOON, forget=True)
+    erase_voice(Voice.objects.get(pk=by_request.voice.pk), by=SYSTEM, now=NOON)
     assert not Sealed.objects.filter(text=TEXT).exists()
     assert by_slip.due() == by_request.due() == list(checks.run_integrity_checks()) == []
 

@@ -35,7 +35,7 @@ REGISTERED = {"kind": "registered", "name": "桂花报", "number": "CN 00-0000",
 
 def entered(changes: dict[str, Any], world: World) -> bool:
     try:
-        permits.enter(permit=Permit(place=world.gh, **INTERNAL | changes), by=world.clerk, now=NOON)
+        permits.create_printing_permit(permit=Permit(place=world.gh, **INTERNAL | changes), by=world.clerk, now=NOON)
     except Refusal:
         return False
     return True

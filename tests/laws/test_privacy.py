@@ -39,11 +39,13 @@ def world() -> World:
 
 def filled(kind: str, by: Viewer, year: int = 2026, **more: Any) -> Sheet:
     answers = dict.fromkeys(QUESTIONS[kind], "查过了")
-    return actions.fill(kind=kind, subject="结对帮扶", year=year, answers=answers, by=by, now=NOON, **more)
+    return actions.create_compliance_sheet(
+        kind=kind, subject="结对帮扶", year=year, answers=answers, by=by, now=NOON, **more
+    )
 
 
 def approve(row: Sheet, world: World, ref: str = "login:head") -> None:
-    actions.decide(uuid=row.uuid, approved=True, note="", by=replace(world.clerk, ref=ref), now=NOON)
+    actions.approve_or_return_sheet(uuid=row.uuid, approved=True, note="", by=replace(world.clerk, ref=ref), now=NOON)
 
 
 def tasks(viewer: Viewer) -> list[str]:
@@ -129,7 +131,7 @@ def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
     assert (tasks(world.clerk), tasks(replace(world.clerk, ref="login:head"))) == ([], ["privacy.sheet"])
     approve(row, world)
     assert tasks(world.clerk) == ["privacy.sheet"]
-    actions.file(uuid=row.uuid, authority="区网信办", on=to_local_date(NOON), by=world.clerk, now=NOON)
+    actions.record_audit_filing(uuid=row.uuid, authority="区网信办", on=to_local_date(NOON), by=world.clerk, now=NOON)
     assert tasks(world.clerk) == []
 
 

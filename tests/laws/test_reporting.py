@@ -32,12 +32,14 @@ def world() -> World:
 
 
 def noted(world: World, kind: str = "violence", by: Viewer = HELPER, key: str = "") -> Report:
-    return actions.note(kind=kind, place=world.gh, name="王桂芳", text=SEEN, by=by, now=NOON, key=key)
+    return actions.create_mandatory_report(
+        kind=kind, place=world.gh, name="王桂芳", text=SEEN, by=by, now=NOON, key=key
+    )
 
 
 def counts(case: tuple[str, str], world: World) -> bool:
     try:
-        actions.reported(
+        actions.record_report_made(
             uuid=noted(world, case[0]).uuid, authority=case[1], at=NOON, text="值班的", by=HELPER, now=NOON
         )
     except Refusal:
@@ -77,19 +79,21 @@ def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) ->
     [task] = owed.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
     with pytest.raises(Refusal, match="还没有到"):
-        actions.reported(uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON)
-    actions.reported(uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON)
+        actions.record_report_made(
+            uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON
+        )
+    actions.record_report_made(uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON)
     assert not owed.list_open_tasks(world.worker, now=NOON)
     with pytest.raises(Refusal, match="已经有人"):
-        actions.dismiss(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)
+        actions.dismiss_mandatory_report(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
 
 
 def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
     row = noted(world, by=world.worker)
     with pytest.raises(Refusal, match="另一位"):
-        actions.dismiss(uuid=row.uuid, text="记重了", by=world.worker, now=NOON)
-    actions.dismiss(uuid=row.uuid, text="记重了", by=world.colleague, now=NOON)
+        actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.worker, now=NOON)
+    actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.colleague, now=NOON)
     assert not owed.list_open_tasks(world.worker, now=NOON)
 
 

@@ -19,7 +19,7 @@ from mulin.apps.timebank.actions import (
     reporting,
     ruling,
 )
-from mulin.apps.timebank.actions.helping import Plan
+from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Holder
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day
@@ -52,44 +52,46 @@ def passes(step: Callable[..., object], refusal: str, *first: object) -> Callabl
 
 def earn(world: World, pack: str = "") -> Holder:
     if pack:
-        ruling.choose(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+        ruling.adopt_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     return Holder.objects.get()
 
 
 def record(day: date, world: World) -> None:
     """The help was on Tuesday 3 March."""
     row = planned(world)
-    helping.given(row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=start_of_day(day))
+    helping.record_help_given(
+        row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=start_of_day(day)
+    )
 
 
 def plan_risky(insurance: str, world: World) -> None:
-    said = Plan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
-    helping.plan(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    said = HelpPlan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
+    helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def redeem(pack: str, age: int, world: World) -> None:
     Person.objects.update(birth_year=NOW.year - age)
-    redeeming.redeem(holder=earn(world, pack), minutes=60, by=world.worker, now=NOW)
+    redeeming.redeem_hours(holder=earn(world, pack), minutes=60, by=world.worker, now=NOW)
 
 
 def give_to_grandparent(pack: str, world: World) -> None:
     earn(world, pack)
-    row = applying.apply(
+    row = applying.create_card_application(
         person=world.li, kind="gift", minutes=60, to=world.wang, relation="grandparent", by=world.worker, now=NOW
     )
-    applying.agree(row=row, by=world.colleague, now=NOW)
+    applying.approve_card_application(row=row, by=world.colleague, now=NOW)
 
 
 def help_in_changning(hours: int, world: World) -> None:
-    ruling.choose(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
-    claims.approve(row=confirmed(world, hours), by=world.colleague, now=NOW)
+    ruling.adopt_rule_pack(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
+    claims.approve_help(row=confirmed(world, hours), by=world.colleague, now=NOW)
 
 
 def certified(kind: str, world: World) -> bool:
     if not Holder.objects.exists():
         earn(world)
-    proof = proving.certify(person=world.li, year=NOW.year, by=world.worker, now=NOW)
+    proof = proving.issue_hours_certificate(person=world.li, year=NOW.year, by=world.worker, now=NOW)
     return kind in Client().get("/hours/proof/", {"number": proof.number}).content.decode()
 
 
@@ -97,7 +99,7 @@ def reported(table_saved_on: date, world: World) -> bool:
     """The hours were approved on 4 March."""
     if not Holder.objects.exists():
         earn(world)
-    reporting.mark_reported(before=table_saved_on, by=world.worker, now=NOW)
+    reporting.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)
     return not tasks(world.worker, "hours.report", NOW)
 
 
@@ -138,7 +140,7 @@ def test_a_worker_records_late_help_with_a_reason() -> None:
     row = planned(world)
     late = {"row": row, "began": row.planned_from, "ended": row.planned_until, "late_why": "条子刚找到", "now": now}
     with pytest.raises(Refusal, match="由社工"):
-        helping.given(by=seen_by(world.li), **late)
-    helping.given(by=world.worker, signed=True, **late)
-    assert claims.approve(row=row, by=world.colleague, now=now).minutes == 120
+        helping.record_help_given(by=seen_by(world.li), **late)
+    helping.record_help_given(by=world.worker, signed=True, **late)
+    assert claims.approve_help(row=row, by=world.colleague, now=now).minutes == 120
     assert not findings()

@@ -22,7 +22,9 @@ from tests.pages.samples_voice import as_office, as_worker
 
 VERBS = ("activity.run", "association.file", "press.write", "press.publish")
 ONE, OTHER = (Viewer(ref=f"login:{name}", grants=tuple(Grant(verb, "BG/") for verb in VERBS)) for name in "cd")
-CHOIR = associations.About("夕阳红合唱团", "culture", "leisure", "唱老歌，也学新歌。", "每周二上午九点，活动室")
+CHOIR = associations.AssociationProfile(
+    "夕阳红合唱团", "culture", "leisure", "唱老歌，也学新歌。", "每周二上午九点，活动室"
+)
 NUMBERS: dict[str, str] = {}
 
 
@@ -32,24 +34,24 @@ def clubs_and_lessons() -> None:
     how: dict[str, Any] = {"by": ONE, "now": now}
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
     search.index_person(leader)
-    terms = replace(filing.USUAL[filing.FILED], starts_on=today, members=1)
-    associations.set_terms(step=filing.FILED, terms=terms, **how)
-    row = associations.found(about=CHOIR, place=place, leader=leader, **how)
-    associations.file(number=row.number, step=filing.FILED, papers=terms.papers, **how)
+    terms = replace(filing.DEFAULT_REQUIREMENTS[filing.FILED], starts_on=today, members=1)
+    associations.set_filing_requirements(step=filing.FILED, terms=terms, **how)
+    row = associations.found_association(about=CHOIR, place=place, leader=leader, **how)
+    associations.record_association_filing(number=row.number, step=filing.FILED, papers=terms.papers, **how)
     money.record_money_lines(
         row.thread, [money.MoneyLineInput("grant", 1000_00, today, incoming=True, what="街道的扶持金")], **how
     )
-    associations.post(number=row.number, year=today.year, **how)
-    idea = associations.found(about=replace(CHOIR, name="楼下象棋社"), place=place, leader=leader, **how)
-    associations.apply(number=idea.number, **how)
+    associations.post_annual_account(number=row.number, year=today.year, **how)
+    idea = associations.found_association(about=replace(CHOIR, name="楼下象棋社"), place=place, leader=leader, **how)
+    associations.request_association_filing(number=idea.number, **how)
 
-    words = lessons.Words("在家量血压", "先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", "社区医生")
-    out, draft = (lessons.begin(words=words, place=place, **how) for _each in range(2))
-    films.folder().mkdir(parents=True, exist_ok=True)
-    (films.folder() / f"{'0' * 64}.mp3").write_bytes(b"ID3")
+    words = lessons.LessonContent("在家量血压", "先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", "社区医生")
+    out, draft = (lessons.create_lesson(words=words, place=place, **how) for _each in range(2))
+    films.get_recordings_folder().mkdir(parents=True, exist_ok=True)
+    (films.get_recordings_folder() / f"{'0' * 64}.mp3").write_bytes(b"ID3")
     Lesson.objects.filter(pk__in=[out.pk, draft.pk]).update(sound=f"{'0' * 64}.mp3")
-    lessons.send(number=out.number, **how)
-    lessons.publish(number=out.number, by=OTHER, now=now)
+    lessons.submit_lesson_for_review(number=out.number, **how)
+    lessons.publish_lesson(number=out.number, by=OTHER, now=now)
     NUMBERS.update(filed=row.number, idea=idea.number, out=out.number, draft=draft.number)
 
 

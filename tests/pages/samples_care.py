@@ -10,9 +10,9 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.care.actions import absence, emergency, near, pairing, visits
-from mulin.apps.care.actions.needing import Needed, Offer, assess, enlist
+from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer, enlist_helper, record_assessment
 from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Run, Visit
-from mulin.apps.care.queries.mine import door_code
+from mulin.apps.care.queries.mine import derive_door_code
 from mulin.core.access import actions as access
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
@@ -52,41 +52,47 @@ def helped() -> None:
         for name in ("赵阿公", "周阿婆", "孙阿婆", "钱师傅")
     ]
     search.index_people(others)
-    enlist(person=li, said=Offer("party", until, capacity=3, skills=["company"]), by=worker, now=now)
-    enlist(person=others[3], said=Offer("volunteer", until, skills=["company"]), by=worker, now=now)
+    enlist_helper(person=li, said=HelperOffer("party", until, capacity=3, skills=["company"]), by=worker, now=now)
+    enlist_helper(person=others[3], said=HelperOffer("volunteer", until, skills=["company"]), by=worker, now=now)
     for person, risk in ((wang, 4), (others[0], 3), (others[2], 2)):
-        said = Needed(["company", "errands"], risk, 7, until, tips=["slow"])
-        assess(person=person, said=said, wording="我同意登记。", by=worker, now=now)
-    made = pairing.adopt(run=pairing.propose(path="BG/GH/", by=worker, now=now), by=worker, now=now)
+        said = AssessmentInput(["company", "errands"], risk, 7, until, tips=["slow"])
+        record_assessment(person=person, said=said, wording="我同意登记。", by=worker, now=now)
+    made = pairing.adopt_pairing_run(
+        run=pairing.create_pairing_run(path="BG/GH/", by=worker, now=now), by=worker, now=now
+    )
     both = [pairing.HELPER, pairing.HOME]
     willing = {str(one.uuid): both for one in made if one.person_id in {wang.pk, others[2].pk}}
-    pairing.answer_many(willing=willing, by=worker, now=now)
+    pairing.record_pair_agreements(willing=willing, by=worker, now=now)
     pair = next(one for one in made if one.person_id == wang.pk)
     last = now - timedelta(hours=3)
-    visits.plan(
+    visits.plan_visit(
         pair=pair, starts_at=now - timedelta(minutes=70), minutes=20, service="errands", by=worker, now=last
     )  # its slip is still out
     for starts_at, ends in ((now - timedelta(hours=2), True), (now + timedelta(hours=1), False)):
-        visit = visits.plan(pair=pair, starts_at=starts_at, minutes=40, service="company", by=worker, now=last)
+        visit = visits.plan_visit(pair=pair, starts_at=starts_at, minutes=40, service="company", by=worker, now=last)
         if ends:
-            visits.begin(visit=visit, how="phone", by=worker, now=starts_at)
-            visits.end(visit=visit, outcome="danger", by=worker, now=starts_at + timedelta(minutes=30))
-    assess(person=others[1], said=Needed(["company"], 2, 7, until), wording="我同意登记。", by=worker, now=now)
-    pairing.propose(path="BG/GH/", by=worker, now=now)
-    absence.go_away(helper=pair.helper, first_on=until - timedelta(days=30), last_on=until, by=worker, now=now)
+            visits.begin_visit(visit=visit, how="phone", by=worker, now=starts_at)
+            visits.end_visit(visit=visit, outcome="danger", by=worker, now=starts_at + timedelta(minutes=30))
+    record_assessment(
+        person=others[1], said=AssessmentInput(["company"], 2, 7, until), wording="我同意登记。", by=worker, now=now
+    )
+    pairing.create_pairing_run(path="BG/GH/", by=worker, now=now)
+    absence.record_helper_absence(
+        helper=pair.helper, first_on=until - timedelta(days=30), last_on=until, by=worker, now=now
+    )
 
 
 @world
 def named() -> None:
     """Somebody is there for every door of 桂花新村, and was asked to get in touch; one door was opened at night."""
     now, place = timezone.now(), Place.objects.get(path="BG/GH/")
-    contact = near.name_contact(
+    contact = near.appoint_contact(
         place=place, role="worker", name="小桂", phone="000-12345678", hours="周一到周五", by=SYSTEM, now=now
     )
     wang = Person.objects.get(name="王桂芳")
-    near.ask(contact=contact, person=wang, by=SYSTEM, now=now)
+    near.create_contact_request(contact=contact, person=wang, by=SYSTEM, now=now)
     opener = Viewer(ref=f"login:{Login.objects.get(username='callback').uuid}", grants=(Grant("care.confirm"),))
-    emergency.break_glass(person=wang, reason="silent", by=opener, now=now)
+    emergency.open_emergency_access(person=wang, reason="silent", by=opener, now=now)
 
 
 def as_helper(client: Client) -> None:
@@ -115,7 +121,7 @@ def one(name: str) -> Callable[[], Mapping[str, Any]]:
 
 
 def at_door() -> Mapping[str, Any]:
-    return {"code": door_code(Person.objects.get(name="王桂芳"))}
+    return {"code": derive_door_code(Person.objects.get(name="王桂芳"))}
 
 
 page("care:mine", sign_in=as_helper)

@@ -36,7 +36,7 @@ def the_parking() -> None:
     story.owe(told, (start + timedelta(days=30)).date())
     story.hang(told, timezone.now())
     for name in ("老周", "小吴"):
-        actions.object_to(
+        actions.object_to_resolution(
             number=told.waiting,
             text="牌子挡路",
             channel="web",

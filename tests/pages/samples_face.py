@@ -10,7 +10,7 @@ from django.utils import timezone
 import tests.pages.samples_nearby  # noqa: F401  its ways are made first
 from mulin.apps.press.actions import signs
 from mulin.apps.press.models import Sign
-from mulin.apps.press.queries.signs import Spot
+from mulin.apps.press.queries.signs import SignPosition
 from mulin.core.gate import SYSTEM
 from mulin.core.places import walking
 from mulin.core.places.models import Facility, Place
@@ -22,11 +22,11 @@ from tests.pages.samples_voice import as_office, as_worker
 @world
 def a_sign_that_is_wrong() -> None:
     home, now, at = Place.objects.get(path="BG/GH/"), timezone.now(), town.at(700)
-    spot = Spot(at["lon_e7"], at["lat_e7"], 90)
-    planned = signs.plan(
+    spot = SignPosition(at["lon_e7"], at["lat_e7"], 90)
+    planned = signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now
     )
-    signs.put_up(sign=planned, by=SYSTEM, now=now)
+    signs.record_sign_installed(sign=planned, by=SYSTEM, now=now)
     Facility.objects.filter(need="clinic").update(name="桂花卫生服务站")
     walking.invalidate_walking_map()
 

@@ -35,8 +35,10 @@ def make_round(kind: str) -> Callable[[], dict[str, Any]]:
         now, people = timezone.now(), list(Person.objects.filter(name__in=["王桂芳", "李志强"]))
         if not Round.objects.filter(kind=kind).exists():
             terms = {"title": "寒潮探访", "due_on": to_local_date(now)}
-            (made,) = rounds.start_rounds(kind=kind, people=people, by=SYSTEM, now=now, **terms)
-            rounds.note_stops(stops=list(made.stops.order_by("pk")[:1]), outcome="skipped", by=SYSTEM, now=now)
+            (made,) = rounds.create_visiting_rounds(kind=kind, people=people, by=SYSTEM, now=now, **terms)
+            rounds.record_stop_outcomes(
+                stops=list(made.stops.order_by("pk")[:1]), outcome="skipped", by=SYSTEM, now=now
+            )
         return {"uuid": Round.objects.get(kind=kind).uuid}
 
     return make

@@ -11,14 +11,14 @@ from django.utils import timezone
 from PIL import Image
 
 from mulin.apps.nearby.actions import siting
-from mulin.apps.nearby.actions.coming import offer
-from mulin.apps.nearby.actions.errands import add_errand, add_picture
-from mulin.apps.nearby.actions.marks import mark
-from mulin.apps.nearby.actions.reports import report
+from mulin.apps.nearby.actions.coming import add_home_service
+from mulin.apps.nearby.actions.errands import add_errand, add_facility_photo
+from mulin.apps.nearby.actions.marks import add_map_correction
+from mulin.apps.nearby.actions.reports import report_facility_error
 from mulin.apps.nearby.models import Errand, HomeService, MapFile, Picture, Study
-from mulin.apps.nearby.rules.rooms import ROOMS, WANTED, Centre
+from mulin.apps.nearby.rules.rooms import ROOMS, WANTED, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import ROOMS as CENTRE
-from mulin.apps.nearby.rules.siting import SITING, Question
+from mulin.apps.nearby.rules.siting import SITING, SitingQuestion
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
@@ -43,12 +43,12 @@ def ways_and_facilities() -> None:
     add_errand(facility=market, name="办菜篮子卡", papers="身份证\n一寸照片", by=SYSTEM, now=now)
     photo = BytesIO()
     Image.new("RGB", (80, 60), "tan").save(photo, "JPEG")
-    add_picture(facility=market, data=photo.getvalue(), caption="正门", by=SYSTEM, now=now)
-    report(facility=market, what="hours", words="中午关着门", by=ANONYMOUS, now=now)
-    mark(
+    add_facility_photo(facility=market, data=photo.getvalue(), caption="正门", by=SYSTEM, now=now)
+    report_facility_error(facility=market, what="hours", words="中午关着门", by=ANONYMOUS, now=now)
+    add_map_correction(
         kind="gate", points=[(town.LON, town.LAT)], place_path=home.path, source="看过", name="西门", by=SYSTEM, now=now
     )
-    offer(
+    add_home_service(
         place=home,
         name="王师傅",
         does="上门理发",
@@ -70,14 +70,16 @@ def a_study() -> None:
             place_path=household.door.path, birth_year=1940 + number % 80, added_at=now,
         )  # fmt: skip
     search.index_people(Person.objects.filter(household=household))
-    study = siting.ask(asked=Question("clinic"), place=place, by=SYSTEM, now=now)
-    siting.work_out(number=study.thread.number, now=now)
-    siting.ask(asked=Question("clinic", 2), place=place, by=SYSTEM, now=now)
+    study = siting.request_siting_study(asked=SitingQuestion("clinic"), place=place, by=SYSTEM, now=now)
+    siting.compute_study(number=study.thread.number, now=now)
+    siting.request_siting_study(asked=SitingQuestion("clinic", 2), place=place, by=SYSTEM, now=now)
     spot = town.at(450)
-    asked = Centre(
+    asked = RoomPlanQuestion(
         5000, (spot["lon_e7"], spot["lat_e7"]), tuple((code, WANTED) for code in ROOMS), "adult", source="问卷"
     )
-    siting.work_out(number=siting.ask_rooms(asked=asked, place=place, by=SYSTEM, now=now).thread.number, now=now)
+    siting.compute_study(
+        number=siting.request_room_plan(asked=asked, place=place, by=SYSTEM, now=now).thread.number, now=now
+    )
 
 
 def study(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils import timezone
 
 from mulin.apps.press.actions import issues, printing
-from mulin.apps.press.actions.issues import Shape
+from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.models import Issue, Permit, Slot
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
@@ -21,10 +21,10 @@ from tests.pages.samples_voice import as_office
 @world
 def two_issues() -> None:
     now = timezone.now()
-    shape = Shape(name="桂花报", day=to_local_date(now), pages=2)
+    shape = IssueSettings(name="桂花报", day=to_local_date(now), pages=2)
     for place, out in (("BG/GH/", True), ("BG/", False)):
-        issue = issues.begin(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
-        issues.lay_out(uuid=issue.uuid, version=issue.version, now=now)
+        issue = issues.create_issue(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
+        issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=now)
         if out:
             printing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=now)
 

@@ -9,10 +9,10 @@ from typing import Any
 from django.utils import timezone
 
 from mulin.apps.press.actions import photos, praising, reviewing, writing
-from mulin.apps.press.actions.photos import Taken
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Article
-from mulin.apps.press.rules.blocks import Count, Facts, Heading, Paragraph, Picture, Points, Quote
+from mulin.apps.press.rules.blocks import Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -39,53 +39,58 @@ def written() -> None:
         Heading("谁去换的"),
         Points(("物业买了灯", "邻居扶了梯子")),
         Quote("我晚上敢下楼了。", "王奶奶"),
-        Count("solved", "BG/GH/", *month),
-        Count("visits", "BG/GH/", *month),
+        LiveFigure("solved", "BG/GH/", *month),
+        LiveFigure("visits", "BG/GH/", *month),
         Paragraph("还有哪里不亮，打值班电话说一声。"),
     )
     told = Facts((("时间", "星期五上午八点到十二点"), ("哪几幢", "一幢到六幢"), ("电话", "000-12345678")))
-    steps: dict[str, tuple[str, Wording]] = {
-        "back": ("draft", Wording("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),))),
-        "waits": ("review", Wording("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂")),
-        "soon": ("scheduled", Wording("周末理发", (Paragraph("义工队来。"),), kind="notice")),
-        "out": ("published", Wording(LIGHT, whole, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")),
+    steps: dict[str, tuple[str, ArticleContent]] = {
+        "back": ("draft", ArticleContent("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),))),
+        "waits": ("review", ArticleContent("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂")),
+        "soon": ("scheduled", ArticleContent("周末理发", (Paragraph("义工队来。"),), kind="notice")),
+        "out": (
+            "published",
+            ArticleContent(LIGHT, whole, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里"),
+        ),
         "notice": (
             "published",
-            Wording(
+            ArticleContent(
                 "周五停水半天",
                 (Paragraph("请先存一点水。"), told),
                 "notice",
                 until=to_local_date(now) + timedelta(days=9),
             ),
         ),
-        "gone": ("withdrawn", Wording("写错了的一篇", (Paragraph("地方写错了。"),))),
+        "gone": ("withdrawn", ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),))),
     }
     for state, said in steps.values():
-        row = writing.begin(said=Wording(said.title, (), said.kind), place=place, by=WRITER, now=now)
+        row = writing.create_article(said=ArticleContent(said.title, (), said.kind), place=place, by=WRITER, now=now)
         if said.title == LIGHT:
             data = photo(size=(900, 600))
-            photos.add(uuid=row.uuid, data=data, taken=Taken("一盏亮着的灯", "李敏"), by=WRITER, now=now)
-        writing.save(uuid=row.uuid, said=said, based_on=1, by=WRITER, now=now)
-        reviewing.send(uuid=row.uuid, by=WRITER, now=now)
+            photos.add_article_photo(
+                uuid=row.uuid, data=data, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now
+            )
+        writing.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=WRITER, now=now)
+        reviewing.submit_article_for_review(uuid=row.uuid, by=WRITER, now=now)
         if state == "draft":
-            reviewing.give_back(uuid=row.uuid, note="请写上来了多少人", by=READER, now=now)
+            reviewing.return_article_to_writer(uuid=row.uuid, note="请写上来了多少人", by=READER, now=now)
         elif state == "scheduled":
-            reviewing.approve(uuid=row.uuid, on=now + timedelta(days=3), by=READER, now=now)
+            reviewing.approve_article(uuid=row.uuid, on=now + timedelta(days=3), by=READER, now=now)
         elif state != "review":
-            reviewing.approve(uuid=row.uuid, by=READER, now=now)
+            reviewing.approve_article(uuid=row.uuid, by=READER, now=now)
         if state == "withdrawn":
-            reviewing.withdraw(uuid=row.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
+            reviewing.withdraw_article(uuid=row.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
     row = Article.objects.get(title=LIGHT)
-    right = Wording(LIGHT, whole[:-1], deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")
-    writing.correct(uuid=row.uuid, said=right, correction="最后一句多写了。", based_on=2, by=READER, now=now)
+    right = ArticleContent(LIGHT, whole[:-1], deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")
+    writing.correct_article(uuid=row.uuid, said=right, correction="最后一句多写了。", based_on=2, by=READER, now=now)
 
 
 @world
 def praised() -> None:
     """A praise that waits for her yes."""
     now = timezone.now()
-    good, her = Wording("扫了一冬的雪", (Paragraph("天不亮就下楼。"),)), Person.objects.get(name="王桂芳")
-    praising.propose(voice=NUMBERS["running"], person=her, said=good, by=WRITER, now=now)
+    good, her = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),)), Person.objects.get(name="王桂芳")
+    praising.create_praise_article(voice=NUMBERS["running"], person=her, said=good, by=WRITER, now=now)
 
 
 def of(title: str, **more: Any) -> Callable[[], Mapping[str, Any]]:

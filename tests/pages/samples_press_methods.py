@@ -9,13 +9,13 @@ from typing import Any
 from django.utils import timezone
 
 from mulin.apps.press.actions import methods
-from mulin.apps.press.rules.methods import Card
+from mulin.apps.press.rules.methods import MethodCard
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 
-CARD = Card(
+CARD = MethodCard(
     title="居民听证会",
     problem="改造图纸贴出来，大家才知道要动哪里。有意见的堵在办公室门口。",
     steps=("图纸先在楼下贴十天，旁边放一支笔", "每幢楼推一位代表", "一条一条过，每条都答复"),
@@ -31,12 +31,12 @@ NUMBERS: dict[str, str] = {}
 def cards() -> None:
     now, by = timezone.now(), Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
     gh, yx = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
-    first = methods.write(card=CARD, place=gh, by=by, now=now).thread.number
-    methods.show(number=first, by=by, now=now)
-    second = methods.copy(number=first, place=yx, by=by, now=now).thread.number
+    first = methods.create_method(card=CARD, place=gh, by=by, now=now).thread.number
+    methods.publish_method(number=first, by=by, now=now)
+    second = methods.copy_method(number=first, place=yx, by=by, now=now).thread.number
     said = replace(CARD, title="党务公开三会", steps=(*CARD.steps[:2], "请能做主的人到场"), why="要有人当场答应")
-    methods.change(number=second, card=said, based_on=1, by=by, now=now)
-    methods.show(number=second, by=by, now=now)
+    methods.update_method(number=second, card=said, based_on=1, by=by, now=now)
+    methods.publish_method(number=second, by=by, now=now)
     NUMBERS.update(first=first, second=second)
 
 

@@ -8,7 +8,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.reports.actions import brief
-from mulin.apps.reports.actions.brief import Asking
+from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.voice.models import Matter
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
@@ -30,11 +30,11 @@ def briefs_in_small() -> None:
     now = timezone.now()
     chosen = list(Matter.objects.values_list("thread__number", flat=True)[:9])
     for which in ("draft", "public"):
-        asking = Asking("老小区的楼道灯", "区住房和建设局", "请把没有物业的老小区列入明年的改造。\n先装四楼以上的。")
-        made = brief.make(asking=asking, place=Place.objects.get(path="BG/"), by=clerk, now=now)
+        asking = BriefText("老小区的楼道灯", "区住房和建设局", "请把没有物业的老小区列入明年的改造。\n先装四楼以上的。")
+        made = brief.create_brief(asking=asking, place=Place.objects.get(path="BG/"), by=clerk, now=now)
         NUMBERS[which] = made.thread.number
-        brief.choose(number=made.thread.number, matters=chosen, by=clerk)
-    brief.publish(number=NUMBERS["public"], by=clerk, now=now)
+        brief.add_matters_to_brief(number=made.thread.number, matters=chosen, by=clerk)
+    brief.publish_brief(number=NUMBERS["public"], by=clerk, now=now)
 
 
 def draft() -> dict[str, Any]:

@@ -8,7 +8,14 @@ from typing import Any
 from django.utils import timezone
 
 import tests.pages.samples_meetings  # noqa: F401  its committee has a head
-from mulin.apps.deliberation.actions import ask, list_options, move, note, second, type_slips
+from mulin.apps.deliberation.actions import (
+    propose_motion,
+    record_option_ballots,
+    record_remark,
+    request_floor,
+    second_motion,
+    set_spending_options,
+)
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions
@@ -42,12 +49,14 @@ def three_rooms() -> None:
         how = {"number": number, "by": SYSTEM, "now": start + timedelta(minutes=5)}
         seats = [actions.sign_in_attendee(person=one, **how).uuid for one in people]
         actions.open_meeting_sitting(**how)
-        ask(item=1, seat=seats[2], side="against", **how)
-        note(item=1, seat=seats[0], words="门口晚上没有灯", **how)
-        list_options(item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **how)
-        type_slips(item=1, text="1 2\n1 3\n1 2", **how)
-        motion = move(item=1, text="北门装刷卡道闸，住户的车不收费", mover=seats[0], **how)
-        second(motion=motion.uuid, seat=seats[1], **how)
+        request_floor(item=1, seat=seats[2], side="against", **how)
+        record_remark(item=1, seat=seats[0], words="门口晚上没有灯", **how)
+        set_spending_options(
+            item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **how
+        )
+        record_option_ballots(item=1, text="1 2\n1 3\n1 2", **how)
+        motion = propose_motion(item=1, text="北门装刷卡道闸，住户的车不收费", mover=seats[0], **how)
+        second_motion(motion=motion.uuid, seat=seats[1], **how)
         if which == "few":
             for seat in seats[1:]:
                 actions.sign_out_attendee(seat=seat, **how)

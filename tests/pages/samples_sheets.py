@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Collection, Fill
-from mulin.apps.sheets.queries.fills import open_fill
+from mulin.apps.sheets.queries.fills import open_stored_fill
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.gate import Viewer
@@ -34,7 +34,7 @@ def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
 def _start(data: bytes, title: str, path: str, by: Viewer) -> Fill:
     found = Fill.objects.filter(title=title, made_by=by.ref, place_path=path).order_by("pk").first()
     upload = fills.Upload(f"{title}.xlsx", data)
-    return found or fills.start_fill(upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now())
+    return found or fills.start_form_fill(upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now())
 
 
 def a_fill(data: bytes, title: str) -> Callable[[], dict[str, Any]]:
@@ -45,11 +45,13 @@ def a_collection() -> dict[str, Any]:
     if not Collection.objects.exists():
         by, now = _find_viewer("office-1", as_office), timezone.now()
         fill = _start(COUNTS, "人口统计表", "BG/", by)
-        opened = open_fill(fill, by, now)
+        opened = open_stored_fill(fill, by, now)
         assert opened
         asked = list(Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]))
         due = to_local_date(now) + timedelta(days=5)
-        collections.send_form(fill=fill, opened=opened, communities=asked, due_on=due, note="周五前报", by=by, now=now)
+        collections.send_form_to_communities(
+            fill=fill, opened=opened, communities=asked, due_on=due, note="周五前报", by=by, now=now
+        )
     return {"uuid": Collection.objects.get().uuid}
 
 

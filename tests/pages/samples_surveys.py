@@ -9,7 +9,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.surveys.actions import running
-from mulin.apps.surveys.actions.running import Plan
+from mulin.apps.surveys.actions.running import SurveyPlan
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
@@ -35,11 +35,13 @@ def surveys_in_small() -> None:
     clerk = Viewer(ref="login:made-up", grants=tuple(Grant(verb, "BG/") for verb in verbs))
     place = Place.objects.get(path="BG/")
     for which in ("draft", "open"):
-        plan = Plan(f"您需要什么（{which}）", "定明年先办什么", place, today, today + timedelta(days=9), open_door=True)
-        made = running.make(plan=plan, by=clerk, now=now)
+        plan = SurveyPlan(
+            f"您需要什么（{which}）", "定明年先办什么", place, today, today + timedelta(days=9), open_door=True
+        )
+        made = running.create_survey(plan=plan, by=clerk, now=now)
         NUMBERS[which] = made.thread.number
         for asked in QUESTIONS:
-            running.add_question(number=made.thread.number, asked=asked, by=clerk)
+            running.add_survey_question(number=made.thread.number, asked=asked, by=clerk)
     running.open_survey(number=NUMBERS["open"], by=clerk, now=now)
     NUMBERS["done"] = finished(place, clerk, 60, questions=(*QUESTIONS, *LONG)).thread.number
     NUMBERS["closed"] = closed(place, clerk).thread.number

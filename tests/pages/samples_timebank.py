@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from mulin import canon
 from mulin.apps.timebank.actions import applying, claims, helping, proving
-from mulin.apps.timebank.actions.helping import Plan
+from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Application, Clearing, Help, Proof
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups import actions as groups
@@ -37,24 +37,24 @@ def helps() -> None:
 
     def help_given(helper: Person, served: Person, days: int, steps: int) -> None:
         begun = now - timedelta(days=days)
-        said = Plan("visit", helper, served, begun, begun + HOUR)
-        row = helping.plan(said=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
+        said = HelpPlan("visit", helper, served, begun, begun + HOUR)
+        row = helping.plan_help(said=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
         if steps > 0:
-            row = helping.given(row=row, began=begun, ended=begun + HOUR, by=one, now=begun + HOUR)
+            row = helping.record_help_given(row=row, began=begun, ended=begun + HOUR, by=one, now=begun + HOUR)
         if steps > 1:
-            row = helping.confirm(row=row, by=two, now=begun + HOUR)
+            row = helping.confirm_help(row=row, by=two, now=begun + HOUR)
         if steps > 2:
-            claims.approve(row=row, by=three, now=begun + HOUR)
+            claims.approve_help(row=row, by=three, now=begun + HOUR)
 
     for days, steps in ((5, 3), (4, 2), (3, 1), (2, 0)):
         help_given(wang, li, days, steps)
     help_given(li, wang, 1, 3)
-    proving.certify(person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=one, now=now)
-    helping.ask(person=wang, service="clinic", words="星期三上午", offers=False, by=one, now=now)
+    proving.issue_hours_certificate(person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=one, now=now)
+    helping.request_or_offer_help(person=wang, service="clinic", words="星期三上午", offers=False, by=one, now=now)
     for kind, to, relation in (("grant", None, ""), ("gift", li, "child")):
         ask = {"person": wang, "kind": kind, "to": to, "relation": relation, "words": "腿脚不便"}
-        applying.apply(**ask, minutes=30, by=two, now=now)
-    helping.ask(person=li, service="repairs", words="", offers=True, by=one, now=now)
+        applying.create_card_application(**ask, minutes=30, by=two, now=now)
+    helping.request_or_offer_help(person=li, service="repairs", words="", offers=True, by=one, now=now)
 
 
 def at(state: str) -> Callable[[], Mapping[str, Any]]:

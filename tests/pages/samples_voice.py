@@ -12,12 +12,12 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.diary.actions import entries
-from mulin.apps.diary.actions.handover import hand_over
+from mulin.apps.diary.actions.handover import hand_over_diary
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.actions import answering, categories, intake, matters, sheets
 from mulin.apps.voice.actions.answering import Photo
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.whereabouts import Where
+from mulin.apps.voice.actions.whereabouts import ProblemLocation
 from mulin.apps.voice.models import CallRequest, Commitment, Learnt, Route, Sheet
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
@@ -48,14 +48,14 @@ def a_year_in_small() -> None:
     due = to_local_date(now) + timedelta(days=2)
     for which, words in SAID.items():
         speaker = Speaker(person=made.wang)
-        slip = intake.record(
+        slip = intake.record_voice(
             by=made.worker,
             now=now,
             words=words,
             channel="counter",
             place=made.door,
             speaker=speaker,
-            where=Where("3 幢二楼", for_unit=True),
+            where=ProblemLocation("3 幢二楼", for_unit=True),
             photos=[Photo(street.photo())],
         )
         NUMBERS[which] = slip.voice.thread.number
@@ -70,10 +70,10 @@ def a_year_in_small() -> None:
             by=made.worker,
             now=now,
         )
-        answering.promise(number=NUMBERS[which], what="周六前修好", due=due, by=made.unit, now=now, key=which)
+        answering.make_commitment(number=NUMBERS[which], what="周六前修好", due=due, by=made.unit, now=now, key=which)
     for form in Sheet.Form.values:
-        sheets.print_sheets(form=form, place=made.gh, copies=1, by=made.worker, now=now)
-    alike = intake.record(by=made.worker, now=now, words=SAID["waiting"], channel="counter", place=made.door)
+        sheets.create_paper_sheets(form=form, place=made.gh, copies=1, by=made.worker, now=now)
+    alike = intake.record_voice(by=made.worker, now=now, words=SAID["waiting"], channel="counter", place=made.door)
     topic = Topic.objects.create(
         rank=1,
         place_path="BG/GH/",
@@ -109,14 +109,14 @@ def a_year_in_small() -> None:
         by=made.worker,
         now=now,
     )
-    categories.recategorise(
+    categories.recategorise_matter(
         number=joined.thread.number, category="shared", reason="是公共设施", by=made.worker, now=now
     )
     assert learnt.right_share == "89.1 %"
     duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": made.clerk.ref}
     Route.objects.create(place=made.gh, place_path=made.gh.path, unit=made.property, set_at=now, **duty)
-    answering.want_call(number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now)
-    answering.deliver(
+    answering.request_call_to_speaker(number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now)
+    answering.deliver_commitment(
         number=NUMBERS["done"],
         commitment=Commitment.objects.get(matter__thread__number=NUMBERS["done"]).uuid,
         text="换了一段水管",
@@ -137,8 +137,8 @@ def a_diary() -> None:
     worker = build_login_viewer(Login.objects.get(username="gh-worker"), today=to_local_date(now))
     worker = replace(worker, grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["worker"].verbs))
     community = Place.objects.get(path="BG/GH/")
-    pressed = entries.Settled("watched", whom="物业", due_on=to_local_date(now) - timedelta(days=1))
-    note = entries.Note(
+    pressed = entries.Resolution("watched", whom="物业", due_on=to_local_date(now) - timedelta(days=1))
+    note = entries.DiaryInput(
         text="灯不亮，儿子不在身边。\n" * 3,
         community=community,
         door="3-201",
@@ -148,15 +148,15 @@ def a_diary() -> None:
         settled=pressed,
         uuid=ENTRY,
     )
-    entries.write(note=note, by=worker, now=now)
+    entries.save_diary_entry(note=note, by=worker, now=now)
     wang = Person.objects.get(name="王桂芳")
-    entries.tag(uuid=ENTRY, people=[str(wang.uuid)], household="", by=worker, now=now)
-    entries.draw(uuid=ENTRY, words="灯不亮。", place=wang.place, person=wang, by=worker, now=now)
+    entries.tag_diary_entry(uuid=ENTRY, people=[str(wang.uuid)], household="", by=worker, now=now)
+    entries.create_voice_from_entry(uuid=ENTRY, words="灯不亮。", place=wang.place, person=wang, by=worker, now=now)
 
     colleague = Login.objects.get(username="gh-colleague")
     theirs = replace(worker, ref=f"login:{colleague.uuid}", name="gh-colleague")
-    entries.write(note=replace(note, uuid=uuid4()), by=theirs, now=now)
-    hand_over(successor=Login.objects.get(username="gh-worker").uuid, by=theirs, now=now)
+    entries.save_diary_entry(note=replace(note, uuid=uuid4()), by=theirs, now=now)
+    hand_over_diary(successor=Login.objects.get(username="gh-worker").uuid, by=theirs, now=now)
 
 
 def colleague() -> dict[str, Any]:

@@ -8,7 +8,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.culture.actions import cardless, planning, rolls, signing
-from mulin.apps.culture.actions.planning import Words
+from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.culture.models import Activity
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import ANONYMOUS, SYSTEM
@@ -27,22 +27,24 @@ COURSE, FESTIVAL = "学用智能手机", "桂花睦邻节"
 def activities() -> None:
     gh, now = Place.objects.get(path="BG/GH/"), timezone.now()
     people = neighbours(gh, 5)
-    words = Words(COURSE, "带上自己的手机和老花镜。")
+    words = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
     course = Class(gh, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=words)
     course.sign(people[1], [people[2], "小孙女"], people[3])
-    signing.help_at(order=1, people=[people[4]], **course.how())
+    signing.sign_up_helpers(order=1, people=[people[4]], **course.how())
     course.draw()
-    rolls.take(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
+    rolls.record_attendance(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
     for name in (NAMES[4], "马兰"):
         said = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
-        cardless.sign_up(number=course.number, by=ANONYMOUS, now=now, **said)
-    words = Words(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
+        cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **said)
+    words = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
     festival = Class(gh, day=0, kind="festival", room=room("桂花园", None), words=words)
-    Class(gh, day=0, kind="stall", helpers=2, parent=festival.row, words=Words("茶水摊", needs="热水、纸杯"))
+    Class(
+        gh, day=0, kind="stall", helpers=2, parent=festival.row, words=ActivityDescription("茶水摊", needs="热水、纸杯")
+    )
     sums = [
         money.MoneyLineInput("food", 12_000, to_local_date(now), False, "茶叶", planned) for planned in (True, False)
     ]
-    planning.book(sums=sums, number=festival.number, by=SYSTEM, now=now)
+    planning.record_activity_money(sums=sums, number=festival.number, by=SYSTEM, now=now)
 
 
 def of(title, **more):

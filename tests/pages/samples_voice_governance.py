@@ -22,20 +22,24 @@ from tests.pages.samples_voice import as_office
 def self_government() -> None:
     place, now, today = Place.objects.get(path="BG/GH/"), timezone.now(), timezone.localdate()
     first, *_others = (person(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
-    demands.start(place=place, body="assembly", topic="加装电梯", person=first, by=SYSTEM, now=now)
-    mandates.grant(
+    demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=first, by=SYSTEM, now=now)
+    mandates.record_mandate(
         place=place, subjects=["report"], record="记录本", starts_on=today, ends_on=today, by=SYSTEM, now=now
     )
     sitting = Sitting(place, "yearly_appraisal", "representative", 16, now).open(supervisor(place))
-    reviews.rate(votes=dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (12, 3, 1)), **sitting.how)
+    reviews.record_committee_ratings(
+        votes=dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (12, 3, 1)), **sitting.how
+    )
     acting = {"by": Viewer(ref=SYSTEM.ref, grants=(Grant("matter.open", place.path),)), "now": now}
     wang = Person.objects.get(name="王桂芳")
-    case = mediation.open_case(place=place, first=wang, second="装修公司", text="楼上漏水", mediator="老和", **acting)
+    case = mediation.open_mediation_case(
+        place=place, first=wang, second="装修公司", text="楼上漏水", mediator="老和", **acting
+    )
     acting["number"] = case.thread.number
     for party in (1, 2):
-        mediation.answer(party=party, answer="private", **acting)
-    mediation.note_session(on=today, text="双方都到了", **acting)
-    mediation.draft(text="重做防水", perform_by=today, **acting)
+        mediation.record_party_consent(party=party, answer="private", **acting)
+    mediation.record_mediation_session(on=today, text="双方都到了", **acting)
+    mediation.draft_mediation_agreement(text="重做防水", perform_by=today, **acting)
 
 
 def number_of(model):

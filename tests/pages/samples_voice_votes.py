@@ -28,24 +28,26 @@ VOTER = "宣小民"
 def elections() -> None:
     poll = Poll(Group.objects.get(key=PREPARING), "residents", days=20).seven()
     voter = add_person(name=VOTER, place=poll.row.place, birth_year=1950, by=SYSTEM, now=poll.now)
-    candidates.describe(order=1, woman=False, speech="件件有回音。", pledges=[("装扶手", None)], **poll.how)
-    voters.enrol(people=[voter, "外出的人", "受托的人"], ground="hukou", **poll.how)
+    candidates.update_candidate_profile(
+        order=1, woman=False, speech="件件有回音。", pledges=[("装扶手", None)], **poll.how
+    )
+    voters.register_voters(people=[voter, "外出的人", "受托的人"], ground="hukou", **poll.how)
     away, holder = poll.row.voters.filter(person=None).values_list("uuid", flat=True)
-    voters.give_proxy(voter=away, holder=holder, on=poll.today, **poll.how)
-    boxes.add_box(name="礼堂投票站", mobile=False, **poll.how)
-    boxes.add_box(name="流动票箱", mobile=True, **poll.how)
+    voters.record_proxy(voter=away, holder=holder, on=poll.today, **poll.how)
+    boxes.add_ballot_box(name="礼堂投票站", mobile=False, **poll.how)
+    boxes.add_ballot_box(name="流动票箱", mobile=True, **poll.how)
     poll.hang("list")
-    voters.object_to_list(person=voter, text="名单上漏了我的邻居", **poll.how)
+    voters.object_to_voter_list(person=voter, text="名单上漏了我的邻居", **poll.how)
 
     place = Place.objects.get(path="BG/YX/")
     poll = Poll(
         create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now()),
         "party",
     )
-    voters.enrol(people=[f"党员{n}" for n in range(12)], ground="member", **poll.how)
+    voters.register_voters(people=[f"党员{n}" for n in range(12)], ground="member", **poll.how)
     poll.seven(checker="").vote(["o-oooo-"] * 12)
     for order in range(1, 8):
-        candidates.check(order=order, checker="街道党工委", **poll.how)
+        candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
     poll.vote(["o-ooo--"] * 12).print().open(12).table()
     poll.type("first", ["o-", "o-"]).type("second", ["o-", "-o"])
     poll.table(("唱票老吴", "小钱", "小孙", "监票老郑"), on_paper=True)
@@ -60,8 +62,8 @@ def seat(role, table=1):
 
 
 def sit(role, client: Client, table=1) -> None:
-    counting.leave_seat(seat=seat(role, table))  # every sweep comes with a device of its own
-    assert client.post("/count/", {"code": counting.code_of(seat(role, table))}).status_code == 302
+    counting.unbind_seat_from_device(seat=seat(role, table))  # every sweep comes with a device of its own
+    assert client.post("/count/", {"code": counting.compute_seat_code(seat(role, table))}).status_code == 302
 
 
 def as_voter(client: Client) -> None:

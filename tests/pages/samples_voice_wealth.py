@@ -17,9 +17,11 @@ def collective() -> None:
     village = Village(place=Place.objects.get(path="BG/YX/"))
     row = village.earlier("Z02", counts_from=day(200))
     village.earlier("Z03", yearly=4000_00, years=15)
-    contracts.pay(contract=row, due=row.next_due, fen=1000_00, on=day(), **acting())
-    village.decide(payouts.plan(books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **acting(160)))
-    statements.of_account(books=village.books, first=day(90), last=day(), **acting())
+    contracts.record_rent_payment(contract=row, due=row.next_due, fen=1000_00, on=day(), **acting())
+    village.decide(
+        payouts.create_payout_plan(books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **acting(160))
+    )
+    statements.create_account_statement(books=village.books, first=day(90), last=day(), **acting())
 
 
 def first(model):

@@ -8,7 +8,7 @@ from functools import partial
 from django.utils import timezone
 
 from mulin.apps.sharing.actions import boxes, cataloguing, lending, reserving, setup, stocktaking, waiting
-from mulin.apps.sharing.actions.cataloguing import Facts
+from mulin.apps.sharing.actions.cataloguing import ItemDetails
 from mulin.apps.sharing.models import Box, Item, Loan, Station
 from mulin.apps.timebank.actions import offering
 from mulin.apps.timebank.models import Skill
@@ -27,7 +27,7 @@ from tests.pages.samples_voice import as_worker
 def stations() -> None:
     how = {"by": SYSTEM, "now": timezone.now()}
     here, there = (
-        setup.open_station(
+        setup.open_lending_station(
             facility=facility(name, Place.objects.get(path=f"BG/{code}/")),
             group=Group.objects.get(key=f"{code}:committee"),
             **how,
@@ -36,28 +36,30 @@ def stations() -> None:
     )
     wang, li = _person(), Person.objects.get(name="李志强")
     book, other, _third, ladder = (
-        cataloguing.add(facts=facts, station=here, **how)
+        cataloguing.add_catalogue_item(facts=facts, station=here, **how)
         for facts in (
-            Facts("老街往事", author="某某", call_number="I247/1"),
-            Facts("家常豆腐"),
-            Facts("楷书入门"),
-            Facts("人字梯", "tool", about="要有人扶着。"),
+            ItemDetails("老街往事", author="某某", call_number="I247/1"),
+            ItemDetails("家常豆腐"),
+            ItemDetails("楷书入门"),
+            ItemDetails("人字梯", "tool", about="要有人扶着。"),
         )
     )
     for copy, days in ((other, 60), (book, 40)):
-        lending.lend(copy=copy, person=wang, station=here, by=SYSTEM, now=how["now"] - timedelta(days=days))
-    lending.take_back(copy=other, station=here, **how)
-    waiting.ask(item=book.item, person=li, station=here, **how)
+        lending.lend_copy(copy=copy, person=wang, station=here, by=SYSTEM, now=how["now"] - timedelta(days=days))
+    lending.return_copy(copy=other, station=here, **how)
+    waiting.request_book(item=book.item, person=li, station=here, **how)
     day = timezone.localdate() + timedelta(days=2)
     for person in (wang, li):
-        reserving.reserve(item=ladder.item, person=person, wish=reserving.Wish(day, day, weeks=2), words="换灯", **how)
-    boxes.new_box(station=here, target=there, fill=1, **how)
-    stocktaking.sight(station=here, scans=[other.barcode, "4711"], **how)
-    cart = cataloguing.add(facts=Facts("手推车", "tool"), station=here, **how)
-    (promised,) = reserving.reserve(item=cart.item, person=wang, wish=reserving.Wish(day, day), **how)
-    reserving.agree(loan=promised, **how)
-    cataloguing.change_copy(copy=cart, state="broken", barcode=cart.barcode, **how)  # a setback
-    offering.offer(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **how)
+        reserving.reserve_item(
+            item=ladder.item, person=person, wish=reserving.RequestedPeriod(day, day, weeks=2), words="换灯", **how
+        )
+    boxes.create_book_box(station=here, target=there, fill=1, **how)
+    stocktaking.record_stocktake_scans(station=here, scans=[other.barcode, "4711"], **how)
+    cart = cataloguing.add_catalogue_item(facts=ItemDetails("手推车", "tool"), station=here, **how)
+    (promised,) = reserving.reserve_item(item=cart.item, person=wang, wish=reserving.RequestedPeriod(day, day), **how)
+    reserving.approve_reservation(loan=promised, **how)
+    cataloguing.update_copy(copy=cart, state="broken", barcode=cart.barcode, **how)  # a setback
+    offering.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **how)
 
 
 def of(model, **lookup):

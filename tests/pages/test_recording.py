@@ -91,8 +91,10 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     worker.get_by_role("button", name="受理", exact=True).click()
     worker.wait_for_url("**/desk/matter/**")
     unit = {"number": number, "by": world.unit, "now": timezone.now()}
-    answering.promise(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **unit)
-    answering.deliver(commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **unit)
+    answering.make_commitment(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **unit)
+    answering.deliver_commitment(
+        commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **unit
+    )
 
     her.goto(f"{phone.url}/slip/{number}/")
     for name, value in (("solved", "yes"), ("heard", "yes"), ("satisfied", "5")):

@@ -61,9 +61,9 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     assert [row.person for row in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
     closing, night, morning = at(2, 17), at(3, 0.1), at(3, 9)
-    places.advance(now=closing)
+    places.advance_due_lotteries(now=closing)
     record_missing_daily_checksums(to_local_date(night), now=night)
-    places.advance(now=night)
+    places.advance_due_lotteries(now=night)
     time_machine.move_to(morning)
     posting = Walk(signed_in("gh-colleague", "worker", world.gh))
     posting.follow("张贴抽签结果")

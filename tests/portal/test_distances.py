@@ -13,7 +13,7 @@ from django.test import Client
 from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.surveys.actions import answers, changes, running, sampling, yearly
-from mulin.apps.surveys.actions.answers import Filled
+from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions import intake
 from mulin.core import jobs, measuring, news
@@ -104,7 +104,7 @@ def speak(world: World, chance: random.Random) -> None:
             street.promised(number, later(hours=1) if turn < 9 else later(days=12))
             street.done(number, later(days=13))
             street.judged(voice, chance.random() < 0.6, 2, later(days=14))
-    intake.answer(number=street.heard(), text="好", by=world.worker, now=NOON)
+    intake.answer_voice_directly(number=street.heard(), text="好", by=world.worker, now=NOON)
 
 
 def look_after(world: World, everybody: list[Person], chance: random.Random) -> None:
@@ -149,11 +149,11 @@ def gather(world: World, everybody: list[Person], chance: random.Random) -> None
 
 
 def begin(world: World, total: int = 300):
-    survey = yearly.begin(by=world.clerk, now=NOON)
+    survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
     number = survey.thread.number
-    sampling.announce(number=number, seed="一", total=total, fixed=False, by=world.clerk, now=NOON)
+    sampling.announce_sampling_method(number=number, seed="一", total=total, fixed=False, by=world.clerk, now=NOON)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
-    sampling.draw(number=number, by=world.clerk, now=later(days=1))
+    sampling.draw_survey_sample(number=number, by=world.clerk, now=later(days=1))
     return running.open_survey(number=number, by=world.clerk, now=later(days=1))
 
 
@@ -165,7 +165,7 @@ def ask(world: World) -> None:
         said = {f"q{n}": [1 if turn % 8 < 5 else 2] for n in range(1, 5)} | {"q5": [1 + turn % 3 // 2]}
         how = {"door": "phone", "by": world.clerk, "proxy": True, "now": later(days=2, minutes=turn)}
         how = how if turn < 40 else {"door": "web", "by": ANONYMOUS, "now": later(days=3, hours=turn)}
-        answers.answer(number=survey.thread.number, code=code, filled=Filled("60-74", said), **how)
+        answers.record_survey_answer(number=survey.thread.number, code=code, filled=FilledForm("60-74", said), **how)
 
 
 def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
@@ -239,11 +239,11 @@ def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
 def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World) -> None:
     homes(10)
     office = signed_in("office-1", "office", world.street)
-    survey = yearly.begin(by=world.clerk, now=NOON)
+    survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
     how = {"number": survey.thread.number, "by": world.clerk}
     assert survey.thread.number in office.post("/desk/surveys/", {"yearly": "1"})["Location"]
     assert signed_in("gh-worker", "secretary", world.gh).post("/desk/surveys/", {"yearly": "1"}).status_code == 404
-    plan = running.Plan(
+    plan = running.SurveyPlan(
         survey.title, survey.purpose, world.street, survey.opens_on, survey.closes_on, counting="person"
     )
 
@@ -251,22 +251,22 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         with pytest.raises(Refusal, match=words):
             action(**facts)
 
-    refused("不能改", running.add_question, asked=Question("", "scale", "满意吗"), **how)
-    refused("不能改", running.remove_question, question="q3", **how)
-    refused("不能改", changes.earlier, question="q3", **how)
-    refused("只能改日子", changes.replan, plan=replace(plan, youngest=60), now=NOON, **how)
+    refused("不能改", running.add_survey_question, asked=Question("", "scale", "满意吗"), **how)
+    refused("不能改", running.remove_survey_question, question="q3", **how)
+    refused("不能改", changes.move_question_up, question="q3", **how)
+    refused("只能改日子", changes.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **how)
     refused("请先抽样", running.open_survey, now=NOON, **how)
-    refused("至少要抽 22 户", sampling.announce, seed="一", total=5, fixed=False, now=NOON, **how)
-    sampling.announce(seed="一", total=22, fixed=False, now=NOON, **how)
-    refused("只能公布一次", sampling.announce, seed="二", total=22, fixed=False, now=NOON, **how)
+    refused("至少要抽 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **how)
+    sampling.announce_sampling_method(seed="一", total=22, fixed=False, now=NOON, **how)
+    refused("只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **how)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
-    sampling.draw(now=later(days=1), **how)
+    sampling.draw_survey_sample(now=later(days=1), **how)
     running.open_survey(now=later(days=1), **how)
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
-    refused("不能改", changes.correct_wording, question="q1", texts=texts, now=later(days=2), **how)
-    refused("不能再延长", changes.extend, closes_on=date(2026, 5, 1), now=later(days=40), **how)
-    refused("一年问一次", yearly.begin, by=world.clerk, now=later(days=200))
-    assert yearly.begin(by=world.clerk, now=later(days=300)) != survey
+    refused("不能改", changes.correct_question_typos, question="q1", texts=texts, now=later(days=2), **how)
+    refused("不能再延长", changes.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **how)
+    refused("一年问一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
+    assert yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300)) != survey
 
 
 def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: World) -> None:

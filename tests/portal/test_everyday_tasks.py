@@ -183,7 +183,9 @@ def promised(world: World) -> list[str]:
     for title in ("楼道灯", "单元门"):
         numbers.append(number := heard(world, title).voice.thread.number)
         opened(world, number, title=title, ask=world.property)
-        answering.promise(number=number, what=f"修{title}", due=date(2026, 3, 5), by=world.unit, now=timezone.now())
+        answering.make_commitment(
+            number=number, what=f"修{title}", due=date(2026, 3, 5), by=world.unit, now=timezone.now()
+        )
     return numbers
 
 
@@ -208,7 +210,9 @@ def test_decide_one_of_several_extensions(
     world: World, worker: Client, promised: list[str], button: str, due: date
 ) -> None:
     for number in promised:
-        answering.propose_date(number=number, due=date(2026, 3, 9), text="没到货", by=world.unit, now=timezone.now())
+        answering.propose_commitment_date(
+            number=number, due=date(2026, 3, 9), text="没到货", by=world.unit, now=timezone.now()
+        )
     walk = Walk(worker)
     for label in ("审核延期", "楼道灯", "审核延期"):
         walk.follow(label)

@@ -11,7 +11,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.care.actions.near import ask, name_contact
+from mulin.apps.care.actions.near import appoint_contact, create_contact_request
 from mulin.apps.care.queries import near
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
@@ -63,7 +63,7 @@ def town() -> Town:
 
 def report(town: Town, key: str, words: str) -> None:
     person, by = town.roll[key], get_viewer("secretary-gh")
-    intake.record(
+    intake.record_voice(
         speaker=Speaker(person=person), place=person.place, channel="counter", words=words, by=by, now=timezone.now()
     )
 
@@ -199,17 +199,21 @@ def test_her_stand_in_gets_the_grids_tasks(town: Town) -> None:
 
 def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
     now, jiang = timezone.now(), town.roll["jiang"]
-    name_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)
+    appoint_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)
     page = Client().get("/near-you/?community=GH").text
     assert all(words in page for words in ("白小雨", "第2网格", "桂花新村 3幢", "000-0000-0022"))
-    assert [one.name for one in near.nearest(town.roll["lu"].place_path)] == ["老陈"]
-    ((contact, until),) = near.hers(jiang)
+    assert [one.name for one in near.list_nearest_contacts(town.roll["lu"].place_path)] == ["老陈"]
+    ((contact, until),) = near.list_contacts_with_deadlines(jiang)
     assert (contact.name, until) == ("白小雨", None)
     for _twice in range(2):
-        ask(contact=near.get_contact(contact.uuid, jiang, SYSTEM), person=jiang, by=SYSTEM, now=now)
-    assert [(one.name, until) for one, until in near.hers(jiang)] == [("白小雨", now + timedelta(days=1))]
+        create_contact_request(
+            contact=near.get_contact_or_404(contact.uuid, jiang, SYSTEM), person=jiang, by=SYSTEM, now=now
+        )
+    assert [(one.name, until) for one, until in near.list_contacts_with_deadlines(jiang)] == [
+        ("白小雨", now + timedelta(days=1))
+    ]
     assert [row[2] for row in read_rows(town.bai.get("/desk/care/asks/").text)] == ["白小雨"]
-    assert [one.name for one in near.contacts("BG/GH/")] == ["老陈"]
+    assert [one.name for one in near.select_community_contacts("BG/GH/")] == ["老陈"]
 
 
 def test_a_grids_places_are_worded_without_doors(town: Town) -> None:

@@ -12,9 +12,9 @@ from django.utils import timezone
 from PIL import Image
 
 from mulin.apps.culture.actions import dates
-from mulin.apps.culture.actions.planning import Words
+from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.press.actions import reviewing
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import answering, intake, judging, matters
 from mulin.apps.voice.actions.intake import Speaker
@@ -49,10 +49,10 @@ def read_tags(path: str) -> list[tuple[str, str]]:
     return [(tag.get("property"), tag.get("content")) for tag in read_page(path).xpath("//meta[@property]")]
 
 
-def record_report(world: World) -> intake.Slip:
+def record_report(world: World) -> intake.Receipt:
     speaker = Speaker(name="王阿姨", phone="13800001234")
     words = "儿子拿走了存折"
-    return intake.record(
+    return intake.record_voice(
         by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door, speaker=speaker
     )
 
@@ -76,13 +76,15 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
     how = {"number": number, "by": world.unit, "now": now}
-    answering.accept(**how)
-    matter = answering.promise(what="换灯", due=to_local_date(now) + timedelta(days=2), **how)
-    answering.deliver(commitment=matter.commitments.get().uuid, text="换好了", photos=[answering.Photo(photo())], **how)
+    answering.accept_matter(**how)
+    matter = answering.make_commitment(what="换灯", due=to_local_date(now) + timedelta(days=2), **how)
+    answering.deliver_commitment(
+        commitment=matter.commitments.get().uuid, text="换好了", photos=[answering.Photo(photo())], **how
+    )
     (text,) = read_posts(number)
     assert text.splitlines()[:4] == ["【桂花新村社区 · 办理进展】", "楼道灯", "三幢的灯不亮", "到哪一步了：请反映人评"]
     holder = Viewer(slips=frozenset([number]))
-    judging.judge(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
+    judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
     (text,) = read_posts(number)
     assert text.startswith("【桂花新村社区 · 反映人说解决了】")
     assert "存折" not in text
@@ -107,7 +109,7 @@ def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: Wor
 def test_a_cancelled_activity_invites_nobody(world: World) -> None:
     course = Class(world.gh, seats=2)
     assert "报名：2 个名额" in read_posts(course.number)[0]
-    dates.cancel(order=1, why="老师病了", **course.how())
+    dates.cancel_occasion(order=1, why="老师病了", **course.how())
     (text,) = read_posts(course.number)
     assert "这个活动不办了。" in text
     assert "报名" not in text
@@ -127,12 +129,12 @@ def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: Wor
 
 
 def test_only_a_published_notice_has_a_post(world: World) -> None:
-    said = Wording("周五停水", (Paragraph("上午八点到十一点。"), Paragraph("请不要用电梯。")), kind="notice")
+    said = ArticleContent("周五停水", (Paragraph("上午八点到十一点。"), Paragraph("请不要用电梯。")), kind="notice")
     assert Client().get(f"/post/{begun(world, said).thread.number}/").status_code == 404
     row = out(world, said)
     number = row.thread.number
     assert read_posts(number)[0].splitlines()[1:4] == ["周五停水", "上午八点到十一点。", "请不要用电梯。"]
-    reviewing.withdraw(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+    reviewing.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     for path in (f"/post/{number}/", f"/post/{number}/notice.png", "/post/GH-2026-999999-9/"):
         assert Client().get(path).status_code == 404
 
@@ -144,7 +146,7 @@ def test_a_long_text_ends_after_a_sentence_and_says_that_it_goes_on() -> None:
 
 @pytest.mark.full  # needs a Chinese typeface
 def test_the_picture_is_as_wide_as_a_phone_and_its_code_leads_to_the_page(world: World) -> None:
-    number = Class(world.gh, seats=2, words=Words('#panic() "手机课"', "长" * 2000)).number
+    number = Class(world.gh, seats=2, words=ActivityDescription('#panic() "手机课"', "长" * 2000)).number
     answer = Client().get(f"/post/{number}/notice.png")
     assert Image.open(io.BytesIO(answer.content)).width == 1080
     assert read_qr_codes(answer.content) == [f"http://testserver/activities/{number}/"]
@@ -152,7 +154,7 @@ def test_the_picture_is_as_wide_as_a_phone_and_its_code_leads_to_the_page(world:
 
 
 def test_public_pages_have_open_graph_tags_once(world: World) -> None:
-    number = Class(world.gh, words=Words('学"手机"<课>', "带上老花镜。")).number
+    number = Class(world.gh, words=ActivityDescription('学"手机"<课>', "带上老花镜。")).number
     tags = read_tags(f"/activities/{number}/?code=1234")
     assert len(tags) == len(dict(tags))
     assert dict(tags).items() >= {

@@ -40,18 +40,20 @@ def picture(width: int = 64) -> bytes:
     return out.getvalue()
 
 
-def judge(slip: intake.Slip, *, solved: bool, now: datetime) -> None:
+def judge(slip: intake.Receipt, *, solved: bool, now: datetime) -> None:
     number = slip.voice.thread.number
-    judging.judge(voice=number, heard=True, solved=solved, satisfied=3, how="slip", by=holder_of(slip), now=now)
+    judging.record_evaluation(
+        voice=number, heard=True, solved=solved, satisfied=3, how="slip", by=holder_of(slip), now=now
+    )
 
 
-def complete(world: World, title: str = "3 幢楼道灯不亮") -> intake.Slip:
+def complete(world: World, title: str = "3 幢楼道灯不亮") -> intake.Receipt:
     """A matter that its unit has completed, with a photo of the work and one of the result."""
     slip = heard(world, WORDS)
     number = slip.voice.thread.number
     opened(world, number, title=title)
-    answering.promise(number=number, what="换灯", due=later(days=2).date(), by=world.unit, now=later(hours=1.5))
-    answering.report(
+    answering.make_commitment(number=number, what="换灯", due=later(days=2).date(), by=world.unit, now=later(hours=1.5))
+    answering.report_matter_progress(
         number=number, text="拆了", photos=[Photo(picture(), "烧黑的灯座")], by=world.unit, now=later(hours=1.6)
     )
     delivered(world, number)
@@ -82,9 +84,9 @@ def test_words_and_photos_stand_there_only_while_she_agrees(world: World) -> Non
         return WORDS in card.text_content(), card.xpath(".//figcaption/text()")
 
     assert shown() == (False, [])
-    intake.consent(number=slip.voice.thread.number, public=True, by=holder_of(slip), now=later(hours=5))
+    intake.set_words_public(number=slip.voice.thread.number, public=True, by=holder_of(slip), now=later(hours=5))
     assert shown() == (True, ["以前", "现在"])
-    intake.consent(number=slip.voice.thread.number, public=False, by=holder_of(slip), now=later(hours=6))
+    intake.set_words_public(number=slip.voice.thread.number, public=False, by=holder_of(slip), now=later(hours=6))
     assert shown() == (False, [])
     assert find("/community/YX/", "solved") == []
 
@@ -93,7 +95,9 @@ def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
     slips = [complete(world, f"第{n}盏灯") for n in range(4)]
     for n, slip in enumerate(slips):
         judge(slip, solved=True, now=later(hours=4 + n))
-    intake.consent(number=slips[0].voice.thread.number, public=True, by=holder_of(slips[0]), now=later(hours=9))
+    intake.set_words_public(
+        number=slips[0].voice.thread.number, public=True, by=holder_of(slips[0]), now=later(hours=9)
+    )
     with no_query_per_row():
         cards = find("/", "solved")
     assert [card.findtext(".//h3/a") for card in cards] == ["第0盏灯", "第3盏灯", "第2盏灯"]

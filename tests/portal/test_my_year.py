@@ -17,7 +17,7 @@ pytestmark = pytest.mark.django_db
 
 def test_her_year_is_what_was_written_down_about_her_and_about_nobody_else() -> None:
     world = build()
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
     hers, today = build_yearly_summary(world.li, later(days=5).date()), date(2026, 3, 7)

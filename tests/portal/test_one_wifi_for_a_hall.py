@@ -6,8 +6,8 @@ import pytest
 from django.test import Client
 
 from mulin.apps.voice.actions import intake, slips
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.views.slip import TRIES, TRIES_OF_A_HALL
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.views.slip import MAX_TRIES_PER_IP, MAX_TRIES_PER_NUMBER
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.views import papers
 from mulin.core.gate import SYSTEM
@@ -19,27 +19,27 @@ def world(db: None) -> World:
     return build()
 
 
-def said(world: World, key: str) -> Slip:
-    return intake.record(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door, key=key)
+def said(world: World, key: str) -> Receipt:
+    return intake.record_voice(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door, key=key)
 
 
-def opens(slip: Slip, secret: str = "") -> int:
+def opens(slip: Receipt, secret: str = "") -> int:
     sent = {"number": slip.voice.thread.number, "secret": secret or slip.secret}
     return Client().post("/slip/", sent).status_code
 
 
 def test_a_slip_opens_as_often_as_one_likes(world: World) -> None:
     slip = said(world, "a")
-    assert [opens(slip) for _time in range(3 * TRIES)] == [302] * 3 * TRIES
-    assert [opens(slip, "AAAA-AAAA") for _time in range(TRIES)] == [422] * TRIES
+    assert [opens(slip) for _time in range(3 * MAX_TRIES_PER_NUMBER)] == [302] * 3 * MAX_TRIES_PER_NUMBER
+    assert [opens(slip, "AAAA-AAAA") for _time in range(MAX_TRIES_PER_NUMBER)] == [422] * MAX_TRIES_PER_NUMBER
     assert opens(slip) == 422  # too many wrong ones for this number
     assert opens(said(world, "b")) == 302  # the neighbour beside her has another
-    assert slips.fits(slip.voice, slip.secret)
+    assert slips.is_receipt_secret_valid(slip.voice, slip.secret)
 
 
 def test_wrong_tries_at_many_slips_end_too(world: World) -> None:
-    rows = [said(world, str(number)) for number in range(TRIES_OF_A_HALL // TRIES + 1)]
-    assert {opens(slip, "AAAA-AAAA") for slip in rows for _time in range(TRIES)} == {422}
+    rows = [said(world, str(number)) for number in range(MAX_TRIES_PER_IP // MAX_TRIES_PER_NUMBER + 1)]
+    assert {opens(slip, "AAAA-AAAA") for slip in rows for _time in range(MAX_TRIES_PER_NUMBER)} == {422}
     assert opens(said(world, "new")) == 422
 
 

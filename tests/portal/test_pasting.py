@@ -154,7 +154,7 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
 def test_who_left_at_the_counter_is_not_signed_up_again_by_her_old_line(world: World, worker: Client) -> None:
     course = Class(world.gh)
     Preview(worker, paste_url(course), "1. 高明").send()
-    signing.give_back(code=course.row.sign_ups.get().code, **course.how())
+    signing.cancel_sign_up(code=course.row.sign_ups.get().code, **course.how())
     preview = Preview(worker, paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
     assert preview.read_answers()[1] == "不加入"
     preview.send()

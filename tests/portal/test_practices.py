@@ -10,7 +10,7 @@ from django.db.models import Value
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.governance.rules import next_due
+from mulin.apps.governance.rules import compute_next_meeting_deadline
 from mulin.core import menu
 from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.capabilities import PERMISSIONS
@@ -182,5 +182,5 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -
 
 def test_a_regular_meeting_is_not_owed_for_periods_before_the_switch() -> None:
     last, today = date(2025, 2, 10), date(2027, 5, 20)
-    assert next_due(last, 3, today) == date(2025, 6, 30)
-    assert next_due(last, 3, today, since=today) == date(2027, 6, 30)
+    assert compute_next_meeting_deadline(last, 3, today) == date(2025, 6, 30)
+    assert compute_next_meeting_deadline(last, 3, today, since=today) == date(2027, 6, 30)

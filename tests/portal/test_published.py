@@ -9,10 +9,10 @@ from django.test import Client
 from icalendar import Calendar
 
 from mulin.apps.culture.actions import dates, planning
-from mulin.apps.culture.actions.planning import When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.election.actions import opening
-from mulin.apps.nearby.actions.acts import acting
-from mulin.apps.nearby.actions.facilities import facts_of
+from mulin.apps.nearby.actions.acts import map_transaction
+from mulin.apps.nearby.actions.facilities import build_facility_payload
 from mulin.core.gate import SYSTEM
 from tests.apps.culture.classes import Class, at, room
 from tests.engines.typeset.pdf_text import text_of
@@ -34,17 +34,21 @@ def test_every_change_raises_the_revision_also_within_one_second(world: World) -
 
     def rename_room() -> None:
         hall.name = "大礼堂"
-        with acting(hall.place_path, by=SYSTEM, now=at(1, 9)) as acts:
+        with map_transaction(hall.place_path, by=SYSTEM, now=at(1, 9)) as acts:
             hall.save()
-            acts.add_entry("place_changed", **facts_of(hall))
+            acts.add_entry("place_changed", **build_facility_payload(hall))
 
     seen = [events()[0]]
     for change in (
-        lambda: dates.move(order=1, to=When(at(5, 14), at(5, 16), hall), why="老师有事", **course.how(1)),
-        lambda: dates.move(order=1, to=When(at(5, 14), at(5, 15), hall), why="早点下课", **course.how(1)),
-        lambda: planning.describe(words=Words("电脑课"), leader=None, **course.how(1)),
+        lambda: dates.move_occasion(
+            order=1, to=OccasionPlan(at(5, 14), at(5, 16), hall), why="老师有事", **course.how(1)
+        ),
+        lambda: dates.move_occasion(
+            order=1, to=OccasionPlan(at(5, 14), at(5, 15), hall), why="早点下课", **course.how(1)
+        ),
+        lambda: planning.update_activity(words=ActivityDescription("电脑课"), leader=None, **course.how(1)),
         rename_room,
-        lambda: dates.cancel(order=1, why="停电", **course.how(1)),
+        lambda: dates.cancel_occasion(order=1, why="停电", **course.how(1)),
     ):
         change()
         seen += events()
@@ -59,31 +63,31 @@ def test_a_postponed_election_gets_a_new_revision(world: World) -> None:
         group=world.committee, code="residents", starts_at=at(60, 9), deputies=1, members=3, **how
     )
     (before,) = events()
-    opening.move(number=made.thread.number, starts_at=at(67, 9), **how)
+    opening.reschedule_election(number=made.thread.number, starts_at=at(67, 9), **how)
     (after,) = events()
     assert after["dtstart"].dt - before["dtstart"].dt == timedelta(days=7)
     assert after["sequence"] > before["sequence"]
 
 
 def test_the_feed_holds_every_date_of_a_practice_and_the_parts_that_need_one(world: World) -> None:
-    Class(world.gh, kind="practice", dates=9, words=Words("合唱"))
-    festival = Class(world.gh, kind="festival", words=Words("睦邻节"))
-    Class(world.gh, kind="stall", parent=festival.row, words=Words("磨刀"))
-    Class(world.gh, kind="outing", parent=festival.row, seats=80, words=Words("百家宴"))
+    Class(world.gh, kind="practice", dates=9, words=ActivityDescription("合唱"))
+    festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
+    Class(world.gh, kind="stall", parent=festival.row, words=ActivityDescription("磨刀"))
+    Class(world.gh, kind="outing", parent=festival.row, seats=80, words=ActivityDescription("百家宴"))
     found = events()
     assert sorted(str(one["summary"]) for one in found) == sorted(["合唱"] * 9 + ["睦邻节", "百家宴"])
     assert len({one["uid"] for one in found}) == 11
 
 
 def test_a_part_that_goes_on_without_its_festival_is_in_the_feed(world: World) -> None:
-    festival = Class(world.gh, kind="festival", words=Words("睦邻节"))
-    Class(world.gh, kind="stall", parent=festival.row, words=Words("磨刀"))
-    dates.cancel(order=1, why="下雨", **festival.how(1))
+    festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
+    Class(world.gh, kind="stall", parent=festival.row, words=ActivityDescription("磨刀"))
+    dates.cancel_occasion(order=1, why="下雨", **festival.how(1))
     assert {str(one["summary"]): one["status"] for one in events()} == {"睦邻节": "CANCELLED", "磨刀": "CONFIRMED"}
 
 
 def test_poster_and_page_of_a_festival_say_which_part_needs_signing_up(world: World, time_machine) -> None:
-    festival = Class(world.gh, kind="festival", words=Words("睦邻节"))
+    festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
 
     def published() -> list[str]:
         page = f"/activities/{festival.number}/"
@@ -91,10 +95,10 @@ def test_poster_and_page_of_a_festival_say_which_part_needs_signing_up(world: Wo
         return ["".join(text.split()) for text in texts]
 
     assert all("不用报名" in text for text in published())
-    banquet = Class(world.gh, kind="outing", parent=festival.row, seats=80, words=Words("百家宴"))
+    banquet = Class(world.gh, kind="outing", parent=festival.row, seats=80, words=ActivityDescription("百家宴"))
     assert all("“百家宴”要先报名：80个名额" in text and "不用报名" not in text for text in published())
     time_machine.move_to(at(2, 9))
     banquet.close()
     assert all("报名已经截止" in text for text in published())
-    dates.cancel(order=1, why="下雨", **banquet.how(2))
+    dates.cancel_occasion(order=1, why="下雨", **banquet.how(2))
     assert all("不用报名" in text for text in published())

@@ -9,7 +9,7 @@ from django.test import Client
 
 from mulin.apps.timebank.actions import claims
 from mulin.apps.timebank.models import Holder
-from mulin.apps.timebank.queries.statement import statement_of
+from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Attendance
@@ -45,12 +45,12 @@ def clean() -> bool:
 
 
 def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, other: Person) -> None:
-    row = claims.approve(row=confirmed(world), by=world.colleague, now=later(hours=30))
+    row = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     card = Holder.objects.get(person=world.li).account
     with pytest.raises(Refusal, match="另一位同事"):
-        claims.correct_people(row=row, helper=other, served=world.wang, by=world.colleague, now=later(hours=31))
-    row = claims.correct_people(row=row, helper=other, served=world.wang, by=world.worker, now=later(hours=31))
-    assert (row.state, row.minutes, statement_of(card).balance) == ("given", 0, 0)
+        claims.correct_help_people(row=row, helper=other, served=world.wang, by=world.colleague, now=later(hours=31))
+    row = claims.correct_help_people(row=row, helper=other, served=world.wang, by=world.worker, now=later(hours=31))
+    assert (row.state, row.minutes, build_card_statement(card).balance) == ("given", 0, 0)
     assert noted() == [{"what": "help", "was": str(world.li.uuid), "now": str(other.uuid)}]
     assert clean()
 

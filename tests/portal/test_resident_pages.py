@@ -66,7 +66,7 @@ def note(at: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> 
 
 def say(town: Street, person: Person, words: str) -> str:
     said = {"speaker": Speaker(person=person), "place": person.place, "channel": "counter", "words": words}
-    return intake.record(by=town.worker, now=timezone.now(), **said).voice.thread.number  # type: ignore[arg-type]
+    return intake.record_voice(by=town.worker, now=timezone.now(), **said).voice.thread.number  # type: ignore[arg-type]
 
 
 def read_doors(browser: Client, building: Place) -> list[tuple[str, str]]:

@@ -45,7 +45,7 @@ def read(client: Client, name: str, *args: str, **query: str) -> str:
 
 
 def matter(world: World, title: str) -> str:
-    slip = intake.record(
+    slip = intake.record_voice(
         by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door, speaker=Speaker(person=world.li)
     )
     facts = {"title": title, "description": "三楼", "category": "shared", "klass": "ordinary"}
@@ -108,8 +108,8 @@ def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> Non
     her, address = by_card(world.wang), reverse("voice:thread", args=[second])
     assert Client().post(address, {"do": "follow"}).status_code == 404
     assert [her.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
-    joining.merge(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
-    answering.promise(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
+    joining.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
+    answering.make_commitment(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
     assert news(world.wang).count("换灯泡") == 1
     assert "三楼的灯" in read(her, "notifications:mine").partition("告诉过您的")[0]
     assert "桂花新村社区</span>" in read(Client(), "voice:matters")
@@ -153,7 +153,9 @@ def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(worl
 
 
 def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: World) -> None:
-    helping.ask(person=world.wang, service="clinic", words="看白内障", offers=False, by=world.worker, now=NOON)
+    helping.request_or_offer_help(
+        person=world.wang, service="clinic", words="看白内障", offers=False, by=world.worker, now=NOON
+    )
     far, address = by_card(person(world, "邻村的", community="YX")), reverse("timebank:skills")
     listed = read(far, "timebank:skills")
     assert 'value="BG/GH/clinic"' in listed

@@ -52,7 +52,7 @@ def results(page: str) -> str:
 
 
 def say(town: world.World, words: str, **more: object) -> Voice:
-    return intake.record(
+    return intake.record_voice(
         by=town.worker,
         now=timezone.now(),
         words=words,

@@ -35,7 +35,7 @@ def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     for day, what in ((6, "刷墙"), (4, "换<灯>"), (5, "修扶手")):
-        answering.promise(number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2))
+        answering.make_commitment(number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2))
     worker, rest = signed_in("gh-worker", "worker", world.gh), "/desk/tasks/?kind=voice.promise_due"
     today = worker.get("/desk/").text
     assert today.index(rest) < today.index("3 项") < today.index("换&lt;灯&gt;")
@@ -83,7 +83,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     world = build()
     number = heard(world).voice.thread.number
     opened(world, number)
-    answering.promise(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
+    answering.make_commitment(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
     worker, caller = signed_in("gh-worker", "worker", world.gh), signed_in("callback", "callback", world.street)
     other, task = signed_in("office-1", "office", world.street), f"voice.promise_due {number}"
 
@@ -136,7 +136,9 @@ def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
         for _ in range(more):
             number = heard(world).voice.thread.number
             opened(world, number)
-            answering.promise(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
+            answering.make_commitment(
+                number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2)
+            )
         worker.get("/desk/tasks/")
         with no_query_per_row() as sent:
             page = worker.get("/desk/tasks/").text

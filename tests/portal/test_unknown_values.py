@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.nearby import news
-from mulin.apps.nearby.queries.standing import changes
+from mulin.apps.nearby.queries.standing import list_facility_changes
 from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.news import NewsPeriod
@@ -61,8 +61,8 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     town.facility("market", "老菜场", 0, key="list", starts_on=day)
     town.facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
     town.facility("canteen", "新食堂", 0, starts_on=day)
-    assert [row.name for row in changes(today - timedelta(days=9), today)] == ["新食堂"]
-    assert [piece.title for piece in news.pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))] == [
+    assert [row.name for row in list_facility_changes(today - timedelta(days=9), today)] == ["新食堂"]
+    assert [piece.title for piece in news.list_nearby_pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))] == [
         "家门口新登记一处"
     ]
 

@@ -9,7 +9,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from mulin.apps.voice.forms.fields import MOST
+from mulin.apps.voice.forms.fields import MAX_PHOTOS
 from mulin.apps.voice.models import Voice
 from mulin.core.places.models import Place
 from mulin.core.records import attachments
@@ -44,7 +44,7 @@ def form(db: None, client: Client, monkeypatch: pytest.MonkeyPatch) -> dict[str,
 
 
 def test_a_form_holds_as_many_of_the_largest_photos_as_it_asks_for() -> None:
-    assert uploads.FORM_BYTES > MOST * attachments.BYTES
+    assert uploads.FORM_BYTES > MAX_PHOTOS * attachments.BYTES
 
 
 def test_what_was_typed_can_be_sent_again(client: Client, form: dict[str, object]) -> None:

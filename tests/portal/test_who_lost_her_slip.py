@@ -34,7 +34,7 @@ def say(world: World, words: str, days_ago: int = 0, **more: Any) -> Voice:
     now = timezone.now()
     said: dict[str, Any] = {"speaker": Speaker(person=world.wang), "place": world.door, "channel": "counter"}
     heard = now - timedelta(days=days_ago)
-    return intake.record(by=world.worker, now=now, words=words, heard_at=heard, **{**said, **more}).voice
+    return intake.record_voice(by=world.worker, now=now, words=words, heard_at=heard, **{**said, **more}).voice
 
 
 def her_page(world: World, person: Person, name: str = "gh-worker", role: str = "worker", **get: str) -> str:

@@ -44,7 +44,7 @@ def settle() -> Town:
     world, now = build(), timezone.now() - timedelta(days=3)
     grant_role(Login.objects.get(username="gh-worker"), role="worker", place=world.gh, by=SYSTEM, now=now)
     heard = [
-        intake.record(
+        intake.record_voice(
             by=world.worker, now=now, words=words, channel="counter", place=world.door, speaker=Speaker(person=who)
         ).voice.thread
         for words, who in ((SAID, world.wang), (SECOND, world.li))
@@ -54,7 +54,7 @@ def settle() -> Town:
         number=heard[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
-    answering.promise(
+    answering.make_commitment(
         number=heard[0].number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
     return Town(world, heard[0].number, heard[1].number, kept)

@@ -84,7 +84,7 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     night(shelf, 30)
     world = town.world
     speaker = intake.Speaker(person=world.li)
-    intake.record(
+    intake.record_voice(
         by=world.worker, now=timezone.now(), words="最后一句", channel="counter", place=world.door, speaker=speaker
     )
     (attachments.get_media_folder() / town.photo.path).unlink()

@@ -64,7 +64,7 @@ CANARIES = [NAME, PHONE, IDENTITY, "门牌名单丙子狗", *WORDS.values()]
 
 
 def _say(town: world.World, words: str, **more: object) -> Voice:
-    slip = intake.record(
+    slip = intake.record_voice(
         by=town.worker,
         now=timezone.now(),
         words=words,
@@ -82,7 +82,7 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
     speaker = Speaker(person=her)
     solved = _say(town, WORDS["voice"], speaker=speaker, words_public=True)
     number = solved.thread.number
-    intake.correct(number=number, words=WORDS["correction"], by=herself, now=now)
+    intake.add_voice_supplement(number=number, words=WORDS["correction"], by=herself, now=now)
     matters.open_matter(
         number=number,
         title="狗叫",
@@ -93,10 +93,10 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         by=town.worker,
         now=now,
     )
-    answering.promise(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
-    wanted = answering.want_call(number=number, text="在家吗", by=town.unit, now=now)
-    matters.note_call(request=wanted, outcome=WORDS["call"], by=town.worker, now=now)
-    answering.deliver(
+    answering.make_commitment(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
+    wanted = answering.request_call_to_speaker(number=number, text="在家吗", by=town.unit, now=now)
+    matters.record_call_outcome(request=wanted, outcome=WORDS["call"], by=town.worker, now=now)
+    answering.deliver_commitment(
         number=number,
         commitment=Commitment.objects.get().uuid,
         text="装好了",
@@ -104,12 +104,12 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         by=town.unit,
         now=now,
     )
-    judging.judge(
+    judging.record_evaluation(
         voice=number, heard=True, solved=True, satisfied=5, how="card", comment=WORDS["comment"], by=herself, now=now
     )
-    judging.say_again(voice=number, text=WORDS["again"], by=herself, now=now)
+    judging.reopen_closed_matter(voice=number, text=WORDS["again"], by=herself, now=now)
     answered = _say(town, "另一件", speaker=speaker)
-    intake.answer(number=answered.thread.number, text=WORDS["answer"], by=town.worker, now=now)
+    intake.answer_voice_directly(number=answered.thread.number, text=WORDS["answer"], by=town.worker, now=now)
     _say(town, "留了名字的一件", speaker=Speaker(name=NAME, phone=PHONE))
     _gives_a_file(answered, her, now)
     son = people.add_person(name="王小明", place=town.door, by=SYSTEM, now=now)

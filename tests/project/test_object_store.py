@@ -121,9 +121,13 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
 ) -> None:
     monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
     data, by, now = b"ID3" + bytes(range(256)) * 40, town.world.worker, timezone.now()
-    number = lessons.begin(words=lessons.Words("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now).number
+    number = lessons.create_lesson(
+        words=lessons.LessonContent("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now
+    ).number
     have = [
-        uploading.receive(number=number, size=len(data), mark="m", offset=at, data=[data[at:to]], by=by, now=now)
+        uploading.receive_upload_chunk(
+            number=number, size=len(data), mark="m", offset=at, data=[data[at:to]], by=by, now=now
+        )
         for at, to in ((0, 1000), (0, 1000), (1000, None))
     ]
     assert have == [1000, 1000, 10243]

@@ -80,7 +80,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     assert "王桂芳".encode() not in everything
     assert b"\xff\xd8\xff" not in (old.folder / "files" / f"{town.photo.path}.age").read_bytes()[:16]
 
-    intake.withdraw(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
+    intake.withdraw_voice(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
     new = making.make(shelf, RULE, now=timezone.now(), recipient=key)
@@ -134,9 +134,9 @@ def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: S
 def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     town: Town, shelf: Shelf, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    films.folder().mkdir()
+    films.get_recordings_folder().mkdir()
     for name in ("film.mp4", "sound.mp3"):
-        (films.folder() / name).write_bytes(b"recorded")
+        (films.get_recordings_folder() / name).write_bytes(b"recorded")
     run, unpacked = drilling._run, set[str]()
 
     def watched(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:

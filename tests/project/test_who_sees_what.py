@@ -71,7 +71,7 @@ def numbers(world: World) -> dict[str, str]:
     now = timezone.now()
     said = []
     for words in (f"{CANARY}一", f"{CANARY}二"):
-        slip = intake.record(
+        slip = intake.record_voice(
             by=world.worker,
             now=now,
             words=words,
@@ -91,8 +91,8 @@ def numbers(world: World) -> dict[str, str]:
         now=now,
     )
     due = to_local_date(now) + timedelta(days=2)
-    answering.promise(number=said[1], what="换灯", due=due, by=world.unit, now=now)
-    answering.want_call(number=said[1], text="在家吗", by=world.unit, now=now)
+    answering.make_commitment(number=said[1], what="换灯", due=due, by=world.unit, now=now)
+    answering.request_call_to_speaker(number=said[1], text="在家吗", by=world.unit, now=now)
     return {"waiting": said[0], "running": said[1]}
 
 

@@ -47,14 +47,14 @@ def world() -> World:
 def number(world: World) -> str:
     """A matter whose unit has promised."""
     now = timezone.now()
-    said = intake.record(by=world.worker, now=now, words="水管滴水", channel="counter", place=world.door)
+    said = intake.record_voice(by=world.worker, now=now, words="水管滴水", channel="counter", place=world.door)
     number = said.voice.thread.number
     matters.open_matter(
         number=number, title="水管", description="滴水", category="shared", klass="ordinary", ask=world.property,
         by=world.worker, now=now,
     )  # fmt: skip
     due = to_local_date(now) + timedelta(days=2)
-    answering.promise(number=number, what="修好", due=due, by=world.unit, now=now)
+    answering.make_commitment(number=number, what="修好", due=due, by=world.unit, now=now)
     return number
 
 

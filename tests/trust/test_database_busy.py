@@ -58,7 +58,7 @@ def locked() -> Iterator[None]:
 @contextmanager
 def cut() -> Iterator[None]:
     """The database hangs up in the middle of the action."""
-    whole = intake.record
+    whole = intake.record_voice
 
     def record(**given: Any) -> Any:
         if connection.vendor == "sqlite":
@@ -68,7 +68,7 @@ def cut() -> Iterator[None]:
         return whole(**given)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(intake, "record", record)
+        patch.setattr(intake, "record_voice", record)
         yield
     connection.close()
 

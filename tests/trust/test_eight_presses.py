@@ -156,7 +156,7 @@ def world(transactional_db: None) -> World:
 
 def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accepts(world: World) -> None:
     now = timezone.now()
-    slip = intake.record(
+    slip = intake.record_voice(
         by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door, speaker=Speaker(name="王")
     )
     number = slip.voice.thread.number
@@ -166,18 +166,20 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     )  # fmt: skip
 
     def accept(by: Viewer) -> object:
-        return answering.accept(number=number, by=by, now=now)
+        return answering.accept_matter(number=number, by=by, now=now)
 
     came = at_once(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
     assert Entry.objects.filter(verb="accepted").count() == 1
     assert sum(not isinstance(one, Exception) for one in came) == 1
 
     due = to_local_date(now) + timedelta(days=2)
-    came = at_once(lambda turn: answering.promise(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now))
+    came = at_once(
+        lambda turn: answering.make_commitment(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now)
+    )
     assert not [one for one in came if isinstance(one, Exception) and not isinstance(one, Refusal)]
     left = list(Commitment.objects.filter(delivered_at=None, dropped_at=None))
     for promise in left:
-        answering.deliver(
+        answering.deliver_commitment(
             number=number,
             commitment=promise.uuid,
             text="换了",
@@ -188,7 +190,7 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     holder = Viewer(slips=frozenset([number]))
 
     def judge(turn: int) -> object:
-        return judging.judge(
+        return judging.record_evaluation(
             voice=number, heard=True, solved=turn % 2 == 0, satisfied=5, how="slip", by=holder, now=now, key=f"j{turn}"
         )
 

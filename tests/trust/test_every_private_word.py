@@ -27,7 +27,7 @@ from mulin.apps.culture.models import SignUp
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Petition, Voice
-from mulin.apps.voice.queries.petitions import sealed_in
+from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate
 from mulin.core.access import actions as access
@@ -72,7 +72,7 @@ def _sealed_by(text: Model) -> list[Model]:
             }:
                 found += model._default_manager.filter(**{field.name: text})
     for petition in Petition.objects.all():  # only its entries point to its letters
-        if text in sealed_in(load_thread_entries(petition.voice.thread)):
+        if text in list_sealed_letter_texts(load_thread_entries(petition.voice.thread)):
             found.append(petition.voice)
     return found
 

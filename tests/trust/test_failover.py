@@ -109,7 +109,9 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         assert Voice.objects.count() == nth
         voice = Voice.objects.latest("pk")
         assert receipt.redirect_chain == [(f"/said/{voice.thread.number}/", 302)]
-        assert any(slips.fits(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text))
+        assert any(
+            slips.is_receipt_secret_valid(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
+        )
         assert list_roles(voice) == ["image"]
     assert stored_unawares >= (2 if stored else 1), "the report's own commit, and the session's after it"
     assert list(checks.run_integrity_checks()) == []
@@ -117,7 +119,9 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
 
 @pytest.mark.parametrize("erased", [False, True])
 def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: World, *, erased: bool) -> None:
-    thread = intake.record(by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door).voice.thread
+    thread = intake.record_voice(
+        by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door
+    ).voice.thread
     with transaction.atomic():
         first, never_again = (
             attachments.create_attachment(thread, photo(one), role="photo", now=NOON) for one in ("red", "navy")
@@ -136,7 +140,7 @@ def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: Worl
 
 
 def test_her_last_report_of_the_day_still_gets_its_receipt(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(enough, "A_DAY", 1)
+    monkeypatch.setattr(enough, "DAILY_LIMIT", 1)
     client, sent = open_form(world)
     assert [client.post("/say/", sent | {"key": key}).status_code for key in ("k1", "k1", "k2")] == [302, 302, 422]
     assert Voice.objects.count() == 1

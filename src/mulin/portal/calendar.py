@@ -86,7 +86,7 @@ def _election_to_event(row: Election) -> CalendarEvent:
     return CalendarEvent(to_local_date(row.starts_at), str(row), _("选举"), row.starts_at, row.room, url, off)
 
 
-def _activity_to_event(row: occasions.Dated) -> CalendarEvent:
+def _activity_to_event(row: occasions.CalendarOccasion) -> CalendarEvent:
     kind, url = str(row.kind.title), reverse("culture:activity", args=[row.number])
     if row.times > 1:
         kind = _("%(kind)s，这个月 %(n)s 次") % {"kind": kind, "n": row.times}
@@ -118,11 +118,11 @@ def _list_non_activity_events(viewer: Viewer, first: date, last: date, within: s
     """List all calendar events except activities; they are few, and some are not public."""
     return [
         *_list_holidays_and_workdays(first, last),
-        *map(_election_to_event, elections.days(start_of_day(first), start_of_day(last), within)),
+        *map(_election_to_event, elections.list_elections_between(start_of_day(first), start_of_day(last), within)),
         *map(_survey_to_event, _list_surveys_closing_between(viewer, first, last, within)),
         *(
             _meeting_to_event(row, within)
-            for row in meetings.between(viewer, start_of_day(first), start_of_day(last), within=within)
+            for row in meetings.list_meetings_between(viewer, start_of_day(first), start_of_day(last), within=within)
         ),
     ]
 
@@ -130,7 +130,7 @@ def _list_non_activity_events(viewer: Viewer, first: date, last: date, within: s
 def _list_activity_events(first: date, last: date, within: str, now: datetime) -> list[CalendarEvent]:
     return [
         _activity_to_event(row)
-        for row in occasions.between(start_of_day(first), start_of_day(last), now=now, within=within)
+        for row in occasions.list_occasions_between(start_of_day(first), start_of_day(last), now=now, within=within)
     ]
 
 
@@ -138,8 +138,8 @@ def list_events_on_day(viewer: Viewer, day: date, *, within: str, now: datetime)
     """List the meetings, elections and activities of one day."""
     first, last = start_of_day(day), start_of_day(day + A_DAY)
     return [
-        *map(_election_to_event, elections.days(first, last, within)),
-        *(_meeting_to_event(row, within) for row in meetings.between(viewer, first, last, within=within)),
+        *map(_election_to_event, elections.list_elections_between(first, last, within)),
+        *(_meeting_to_event(row, within) for row in meetings.list_meetings_between(viewer, first, last, within=within)),
         *_list_activity_events(day, day + A_DAY, within, now),
     ]
 
@@ -152,7 +152,9 @@ def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False
     """List a few public events of the next two months; `above` adds the sub-district's own meetings."""
     today = to_local_date(now)
     until = today + SOON
-    called = meetings.between(ANONYMOUS, now - GOING_ON, start_of_day(until), within="" if above else within)
+    called = meetings.list_meetings_between(
+        ANONYMOUS, now - GOING_ON, start_of_day(until), within="" if above else within
+    )
     if above and within:
         called = called.filter(Q(place_path__startswith=within) | Q(place_path=within.partition("/")[0] + "/"))
     found = [_meeting_to_event(row, within) for row in called[:FEW]]
@@ -160,7 +162,7 @@ def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False
     closing = get_cached_rows(f"closing.{within}{today}", lambda: list(running[:FEW]))
     found += [_survey_to_event(row) for row in closing]
     on = get_cached_rows(
-        f"on.{within}{today}", lambda: occasions.soon(now, start_of_day(until), within=within, most=FEW)
+        f"on.{within}{today}", lambda: occasions.list_next_occasions(now, start_of_day(until), within=within, most=FEW)
     )
     # meetings have the first claim on the list, but there is always room for one activity
     found = sorted(found, key=_get_event_sort_key)[:FEW]
@@ -241,7 +243,7 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
     events = [
         *meetings.list_feed_events(since, within=within),
         *map(_build_survey_event, _list_surveys_closing_between(ANONYMOUS, to_local_date(since), date.max, within)),
-        *map(_build_election_event, elections.days(since, start_of_day(LAST), within)),
+        *map(_build_election_event, elections.list_elections_between(since, start_of_day(LAST), within)),
         *occasions.list_feed_events(since, within=within),
     ]
     switches = get_feature_switches()

@@ -20,15 +20,21 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.models import Contact
-from mulin.apps.election.queries.public import holders
+from mulin.apps.election.queries.public import list_elected_officers
 from mulin.apps.press.models import Article
 from mulin.apps.press.models.issues import Issue
-from mulin.apps.press.queries.articles import published
+from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.queries.identity import find_home_photo
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.counted import settled
-from mulin.apps.voice.queries.matters import SHOWN, Filters, counts, matters, told
-from mulin.apps.voice.queries.paging import part
+from mulin.apps.voice.queries.counted import count_closed_by_outcome
+from mulin.apps.voice.queries.matters import (
+    ROW_FIELDS,
+    MatterFilters,
+    build_matter_rows,
+    count_matters_by_state,
+    list_visible_matters,
+)
+from mulin.apps.voice.queries.paging import slice_by_primary_keys
 from mulin.apps.voice.rules.matter import Outcome
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.models import Group, GroupKind
@@ -112,8 +118,8 @@ def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
 
 
 def _list_running_matters(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
-    rows = matters(ANONYMOUS, Filters(state="running", place_path=within), now=now)
-    return part(rows, 0, RUNNING).values_list(*SHOWN)
+    rows = list_visible_matters(ANONYMOUS, MatterFilters(state="running", place_path=within), now=now)
+    return slice_by_primary_keys(rows, 0, RUNNING).values_list(*ROW_FIELDS)
 
 
 def _list_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
@@ -125,7 +131,7 @@ def _list_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
 
 def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
     """List the latest published articles for a place's residents."""
-    rows = published(within, now, above=True).select_related(None).select_related("thread")
+    rows = list_published_articles(within, now, above=True).select_related(None).select_related("thread")
     return rows.only("kind", "title", "title_en", "publish_at", "thread__number")[:FEW]
 
 
@@ -155,17 +161,19 @@ def list_latest_publications(now: datetime, *, within: str) -> list[Article | Is
 def _render_shared_parts(place: CommunitySummary | None, now: datetime, *, own_page: bool) -> SafeString:
     """Render the results, events and notices of a place's home page, which are the same for all visitors."""
     within = place.path if place else ""
-    figures = counts(Q(place_path__below=within), "solved", "unsolved", "judging", "running", "late", now=now)
+    figures = count_matters_by_state(
+        Q(place_path__below=within), "solved", "unsolved", "judging", "running", "late", now=now
+    )
     context = {
         "place": place,
         "filter": urlencode({"place": within}) if within else "",
         "stories": list_success_stories(within, now=now),
         "figures": figures,
-        "unjudged": settled(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
+        "unjudged": count_closed_by_outcome(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_verdicts(within, now=now),
         "happenings": list_upcoming_events(now, within=within, above=not own_page),
         "latest": list_latest_publications(now, within=within)[:FEW],
-        "running": told(_list_running_matters(now, within=within), now=now),
+        "running": build_matter_rows(_list_running_matters(now, within=within), now=now),
         "now": now,
         "english": is_english_active(),
         "today": to_local_date(now),
@@ -206,7 +214,7 @@ def show_community_home(request: Request, code: str) -> HttpResponse:
     now, place = timezone.now(), get_community_or_404(code)
     context = build_home_context(request, place, own_page=True) | {
         "estates": get_cached_rows(f"estates.{place.path}", lambda: list(_list_compounds_and_hamlets(place.path))),
-        "holders": holders(place.path, to_local_date(now)),
+        "holders": list_elected_officers(place.path, to_local_date(now)),
         "news": [
             (row, get_thread_link(row), describe_thread_kind(row))
             for row in _list_news_threads(now - FRESH, within=place.path)

@@ -19,9 +19,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.culture.models import Association
-from mulin.apps.voice.desk.exporting import matters_saved
+from mulin.apps.voice.desk.exporting import export_matters_if_requested
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.matters import Filters, matters
+from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters
 from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.exports import NOBODY
@@ -188,8 +188,8 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show an organisation with its open matters, and handle editing it."""
     viewer, row, now = request.viewer, _get_group_or_404(request, group), timezone.now()
     may_edit = gate.has_permission(viewer, "edit", row) and row.ended_on is None
-    running = matters(viewer, Filters(state="running", holder=str(row.uuid)), now=now)
-    if file := matters_saved(request, f"{row.name}手上的事", running):
+    running = list_visible_matters(viewer, MatterFilters(state="running", holder=str(row.uuid)), now=now)
+    if file := export_matters_if_requested(request, f"{row.name}手上的事", running):
         return file
 
     def build_context() -> dict[str, object]:

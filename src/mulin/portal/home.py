@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.http import HttpResponse
 from django.shortcuts import render
 
-from mulin.apps.mediation.queries import open_cases_of
+from mulin.apps.mediation.queries import list_own_open_mediations
 from mulin.apps.voice.queries import voices
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_cached_communities
@@ -18,11 +18,11 @@ from mulin.portal.page_cache import cache_public_page
 def show_home_page(request: Request) -> HttpResponse:
     """Show the sub-district's home page; signed-in residents also get their own cases and community news."""
     viewer = request.viewer
-    mine = voices.latest_of(viewer.person) if viewer.person else []
+    mine = voices.list_recent_person_voices(viewer.person) if viewer.person else []
     hers = next((one for one in list_cached_communities() if one.path == viewer.home), None)
     context = build_home_context(request, hers, own_page=False) | {
         "mine": mine,
-        "mediations": open_cases_of(viewer) if viewer.person else [],
+        "mediations": list_own_open_mediations(viewer) if viewer.person else [],
         "to_judge": [voice for voice in mine if voice.to_judge][:1],  # type: ignore[attr-defined]
         "homes": [] if hers else list_cached_communities(),
     }

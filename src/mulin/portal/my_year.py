@@ -21,9 +21,9 @@ from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.culture.queries import rolls
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.paper import day_text, frame, short
-from mulin.apps.timebank.queries.helps import year_of as read_year
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
+from mulin.apps.timebank.queries.helps import parse_year as read_year
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core import gate
 from mulin.core.exports import Disclosure
 from mulin.core.groups.models import Membership, Office
@@ -53,7 +53,7 @@ def build_yearly_summary(person: Person, today: date, year: int | None = None) -
     service = helps.order_by("service").values_list("service").annotate(times=Count("pk"), all=Sum("minutes"))
     came = Attendance.objects.filter(person=person, meeting__starts_at__gte=first, meeting__starts_at__lt=last)
     came = came.select_related("meeting__thread").order_by("-meeting__starts_at")
-    taken = rolls.year_of(person, first, last)
+    taken = rolls.list_attended_activities(person, first, last)
     return {
         "courses": [one for one in taken if one.activity.traits.learning],
         "activities": [one for one in taken if not one.activity.traits.learning],
@@ -75,10 +75,10 @@ def build_yearly_summary(person: Person, today: date, year: int | None = None) -
     }
 
 
-def _format_attended_activities(rows: list[rolls.Taken]) -> list[tuple[str, str]]:
+def _format_attended_activities(rows: list[rolls.AttendedActivity]) -> list[tuple[str, str]]:
     said = [ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", one.times) for one in rows]
     return [
-        (text % {"what": one.activity.title, "times": one.times}, spoken(one.minutes))
+        (text % {"what": one.activity.title, "times": one.times}, format_minutes(one.minutes))
         for text, one in zip(said, rows, strict=True)
     ]
 
@@ -95,29 +95,29 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
     parts: list[tuple[str, list[tuple[str, str]]]] = [
         (
             _("我的组织和职务"),
-            [(f"{row.group.title} {row.title}", day_text(row.starts_on)) for row in found["duties"]]
-            + [(row.group.title, day_text(row.starts_on)) for row in found["groups"]]
+            [(f"{row.group.title} {row.title}", format_print_date(row.starts_on)) for row in found["duties"]]
+            + [(row.group.title, format_print_date(row.starts_on)) for row in found["groups"]]
             + ([(_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", homes) % {"n": homes})] if homes else []),
         ),
         (
             _("我的学习"),
-            ([(_("帮扶培训，有效到"), day_text(helper.trained_until))] if helper else [])
+            ([(_("帮扶培训，有效到"), format_print_date(helper.trained_until))] if helper else [])
             + _format_attended_activities(found["courses"])
-            + [(row.meeting.title, short(row.meeting.starts_at)) for row in found["party"]],
+            + [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["party"]],
         ),
         (
             _("我帮过的"),
             [
                 (
                     ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times) % {"what": name, "times": times},
-                    spoken(minutes),
+                    format_minutes(minutes),
                 )
                 for name, times, minutes in found["service"]
             ],
         ),
         (_("走访"), _list_visit_counts(found)),
         (_("我参加过的活动"), _format_attended_activities(found["activities"])),
-        (_("我到过的会"), [(row.meeting.title, short(row.meeting.starts_at)) for row in found["meetings"]]),
+        (_("我到过的会"), [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["meetings"]]),
     ]
     blocks: list[Any] = [typeset.Paragraph(_("%(name)s。不打分，不排名。") % {"name": person.name})]
     for title, lines in parts:
@@ -125,7 +125,9 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
             steps = [typeset.Step(text, when, "line") for text, when in lines]
             blocks += [typeset.Heading(title), typeset.Steps(steps)]
     title = _("我的 %(year)s 年") % {"year": found["year"]}
-    piece = typeset.LargePrint(title=title, blocks=blocks, printed=to_local_date(now), **frame(person.place_path))
+    piece = typeset.LargePrint(
+        title=title, blocks=blocks, printed=to_local_date(now), **build_letterhead(person.place_path)
+    )
     discloses = Disclosure([person.uuid], "hours", gettext_noop("打印给本人"))
     return render_pdf_response("large_print", piece, file="year", place_path=person.place_path, discloses=discloses)
 

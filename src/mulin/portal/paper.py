@@ -19,7 +19,7 @@ FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN
 
 def _build_blank_form(request: Request, name: str) -> typeset.Form:
     form = FORMS[name]
-    return paper.blank(request, form) if form else _build_data_request_form(request)
+    return paper.build_blank_paper_form(request, form) if form else _build_data_request_form(request)
 
 
 def _build_data_request_form(request: Request) -> typeset.Form:
@@ -45,7 +45,7 @@ def _build_data_request_form(request: Request) -> typeset.Form:
         ],
         link=request.build_absolute_uri(reverse("access:requests")),
         code="ML-3",
-        **paper.frame(),
+        **paper.build_form_frame(),
     )
 
 

@@ -24,7 +24,7 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.deliberation.models import Remark, Resolution, ResolvedMatter
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Outcome, Phase
-from mulin.apps.voice.table import matter_table, promise_table
+from mulin.apps.voice.table import iter_commitment_export_rows, iter_matter_export_rows
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
@@ -252,6 +252,9 @@ def list_meeting_report_rows(request: Request, what: str) -> HttpResponse:
                 Column(_("承办单位"), lambda row: row.holder.title, sort="holder__name"),
                 Column(_("受理日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
             ],
-            export=Export(NOBODY, promise_table if request.GET.get("list") == "promises" else matter_table),
+            export=Export(
+                NOBODY,
+                iter_commitment_export_rows if request.GET.get("list") == "promises" else iter_matter_export_rows,
+            ),
         ),
     )

@@ -18,10 +18,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.election.rules.usual import RESIDENTS
-from mulin.apps.voice.actions.slips import make_secret
+from mulin.apps.voice.actions.slips import derive_receipt_secret
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import JUDGING
-from mulin.apps.voice.views.remembering import remember
+from mulin.apps.voice.views.remembering import remember_receipt
 from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Card, Login
 from mulin.core.language import is_english_active
@@ -136,7 +136,7 @@ def slip_of(story: str) -> tuple[str, str]:
     number = telling.number_of(story)
     if not number:
         raise Http404
-    return number, make_secret(number, form_key(story))
+    return number, derive_receipt_secret(number, form_key(story))
 
 
 def card_and_pin() -> tuple[Card, str] | None:
@@ -192,7 +192,7 @@ def step(request: Request, role: str) -> HttpResponse:
 def _with_slip(request: Request) -> HttpResponse:
     number, _secret = slip_of(slip_story())
     auth.logout(request)
-    remember(request, number)
+    remember_receipt(request, number)
     return redirect("voice:slip", number=number)
 
 

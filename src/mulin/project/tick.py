@@ -41,7 +41,7 @@ def tick(now: datetime) -> None:
 def _sweep_files(now: datetime) -> None:
     """Delete expired uploads, ignoring a store outage so that deadlines and seals are not held up."""
     try:
-        uploading.sweep(now=now)
+        uploading.sweep_recordings(now=now)
         staging.sweep(now=now)
     except StorageUnavailable as error:
         log.warning("files were not swept: %s", error)
@@ -49,17 +49,17 @@ def _sweep_files(now: datetime) -> None:
 
 def _do_what_is_due(now: datetime) -> None:
     departures.end_rows_of_departed_people(now=now)
-    enrolling.record_bare_names(now=now)
-    judging.close_windows(now=now)
-    clocks.end_pauses(now=now)
-    clocks.tell_late(now=now)
-    leaving.part(now=now)
-    absence.end_due(now=now)
-    pairing.begin_ready(now=now)
-    visits.lapse(now=now)
-    informing.remind(now=now)
-    deciding.propose_ending(now=now)
-    surveys.untie_due(now=now)
+    enrolling.create_guests_for_bare_names(now=now)
+    judging.close_evaluation_windows(now=now)
+    clocks.resume_expired_pauses(now=now)
+    clocks.escalate_overdue_matters(now=now)
+    leaving.end_pairs_of_departed(now=now)
+    absence.end_expired_absences(now=now)
+    pairing.begin_agreed_pairs(now=now)
+    visits.cancel_lapsed_visits(now=now)
+    informing.send_due_duty_reminders(now=now)
+    deciding.propose_expiring_contracts(now=now)
+    surveys.finalize_closed_surveys(now=now)
     notifications.expire_stale_notifications(now=now)
     delivery.schedule_delivery_if_due(now)
     seal_pending_access_log(now=now)
@@ -68,13 +68,13 @@ def _do_what_is_due(now: datetime) -> None:
     _sweep_files(now)
     asking.reset_far_future_jobs(now=now)
     asking.delete_old_jobs(now=now)
-    reviewing.appear(now=now)
-    help_leaving.part(now=now)
-    claims.lapse(now=now)
-    lapsing.lapse(now=now)
-    anchoring.anchor()
+    reviewing.publish_scheduled_articles(now=now)
+    help_leaving.cancel_help_of_departed(now=now)
+    claims.expire_held_help(now=now)
+    lapsing.expire_loan_requests(now=now)
+    anchoring.anchor_ledger_head()
     record_missing_daily_checksums(to_local_date(now), now=now)
-    places.advance(now=now)  # after the seal: a draw needs the code of the day before
+    places.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
     watching.check_arrangements(now=now)
     nightly.ask_due(now)
     reading.ask_due(now)

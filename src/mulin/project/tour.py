@@ -115,8 +115,8 @@ def council() -> Council | None:
     if row is None:
         return None
     lines = list(load_thread_entries(row.meeting.thread))
-    before, _said = room.fold(takewhile(lambda line: line.verb != "broken_off", lines))
-    after, said = room.fold(lines)
+    before, _said = room.compute_meeting_and_room(takewhile(lambda line: line.verb != "broken_off", lines))
+    after, said = room.compute_meeting_and_room(lines)
     vote = said.motions[str(row.motion.uuid)].vote
     assert before.procedure is not None  # noqa: S101  it votes
     assert vote is not None  # noqa: S101  it passed

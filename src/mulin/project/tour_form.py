@@ -8,13 +8,13 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
 
-from mulin.apps.sheets.actions.fills import Upload, start_fill
-from mulin.apps.sheets.desk.preview import SHOWN_ROWS, show_value
+from mulin.apps.sheets.actions.fills import Upload, start_form_fill
+from mulin.apps.sheets.desk.preview import SHOWN_ROWS, format_cell_value
 from mulin.apps.sheets.models import Fill, RememberedForm
-from mulin.apps.sheets.queries.opening import OpenForm, read_file
-from mulin.apps.sheets.queries.planning import build_plan
-from mulin.apps.sheets.queries.proposing import list_done_fills, propose_day_after
-from mulin.apps.sheets.rules.setup import SERIAL, Assignment, Setup
+from mulin.apps.sheets.queries.opening import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.planning import build_fill_plan
+from mulin.apps.sheets.queries.proposing import list_completed_fills, propose_date_after_fill
+from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, SlotAssignment
 from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -50,16 +50,23 @@ def build_scene() -> Scene | None:
     if (cast := _find_cast()) is None:
         return None
     (form, login, place), now = cast, timezone.now()
-    viewer, data, whole = build_login_viewer(login, today=to_local_date(now)), bytes(form.blank), Setup.load(form.setup)
-    setup = replace(whole, slots={key: one if one.fact in SHOWN else Assignment() for key, one in whole.slots.items()})
-    day = propose_day_after(None, list_done_fills(form, place).first(), now)
-    opened = OpenForm(data, read_file(data, setup, viewer), setup, place, day, viewer, now)
-    plan, columns = build_plan(opened), [slot for slot in opened.slots if slot.column and slot.writable]
+    viewer, data, whole = (
+        build_login_viewer(login, today=to_local_date(now)),
+        bytes(form.blank),
+        FormSetup.load(form.setup),
+    )
+    setup = replace(
+        whole, slots={key: one if one.fact in SHOWN else SlotAssignment() for key, one in whole.slots.items()}
+    )
+    day = propose_date_after_fill(None, list_completed_fills(form, place).first(), now)
+    opened = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, day, viewer, now)
+    plan, columns = build_fill_plan(opened), [slot for slot in opened.slots if slot.column and slot.writable]
     rows = [
         [
             str(number)
             if whole.get(slot).source == SERIAL
-            else show_value(slot, line.cells[slot.key]) or "******" * bool(whole.get(slot).fact not in {"", *SHOWN})
+            else format_cell_value(slot, line.cells[slot.key])
+            or "******" * bool(whole.get(slot).fact not in {"", *SHOWN})
             for slot in columns
         ]
         for number, line in enumerate(plan.lines[:SHOWN_ROWS], 1)
@@ -79,5 +86,5 @@ def fill(request: Request) -> HttpResponse:
     (form, login, place), now = cast, timezone.now()
     sign_in_as_demo_user(request, login)
     viewer = build_login_viewer(login, today=to_local_date(now))
-    started = start_fill(upload=Upload(form.file_name, bytes(form.blank)), place=place, by=viewer, now=now)
+    started = start_form_fill(upload=Upload(form.file_name, bytes(form.blank)), place=place, by=viewer, now=now)
     return redirect("sheets:fill", started.uuid)

@@ -39,8 +39,8 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
     assert "晒台" not in desk.get(reverse("care:person", args=[world.wang.uuid])).content.decode()
     assert not gate.filter_visible(Ban.objects.all(), world.worker, "read").exists()
     assert gate.filter_visible(Ban.objects.all(), world.clerk, "read").get().reason.text == said["reason"]
-    run = pairing.propose(path="BG/GH/", by=world.worker, now=NOON)
-    (left,) = pairing.proposal(run).alone
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    (left,) = pairing.load_proposal(run).alone
     assert (left.reason, left.counts) == ("no_candidates", {"banned": 1})
     shown = desk.get(reverse("care:run", args=[run.uuid])).content.decode()
     assert "王桂芳" in shown
@@ -49,7 +49,7 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
 
 def test_who_helps_nobody_cannot_be_kept_from_anybody(world: World) -> None:
     with pytest.raises(Refusal, match="都不是帮扶人"):
-        leaving.keep_people_apart(
+        leaving.ban_pairing_between_people(
             one=world.wang, other=person(world, "周阿婆"), side="home", reason="x", by=world.worker, now=NOON
         )
 
@@ -59,12 +59,12 @@ def test_a_helper_kept_away_in_mid_visit_earns_nothing_and_sees_nothing(world: W
     helper = helps(world.li, world.worker)
     (pair,) = paired(world)
     li, start = seen_by(world.li), later(hours=1)
-    visit = visits.plan(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
-    visits.begin(visit=visit, how="code", by=li, now=start)
-    leaving.keep_apart(helper=helper, person=world.wang, side="home", reason="喝了酒来", by=world.worker, now=start)
-    assert mine.whom_i_help(li) == []
-    assert mine.at_door(li, mine.door_code(world.wang)) is None
+    visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
+    visits.begin_visit(visit=visit, how="code", by=li, now=start)
+    leaving.ban_pairing(helper=helper, person=world.wang, side="home", reason="喝了酒来", by=world.worker, now=start)
+    assert mine.list_own_helping_pairs(li) == []
+    assert mine.find_pair_by_door_code(li, mine.derive_door_code(world.wang)) is None
     with pytest.raises(Refusal, match="已经取消了"):
-        visits.end(visit=visit, outcome="well", by=li, now=later(hours=2))
+        visits.end_visit(visit=visit, outcome="well", by=li, now=later(hours=2))
     visit.refresh_from_db()
     assert visit.state == Visit.State.CANCELLED

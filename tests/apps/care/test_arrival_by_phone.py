@@ -6,7 +6,7 @@ import pytest
 from django.http import Http404, QueryDict
 
 from mulin.apps.care.models import Visit
-from mulin.apps.care.views.doing import do
+from mulin.apps.care.views.doing import dispatch_pair_button
 from tests.access.town import HOUR, NOW, Town
 
 
@@ -17,7 +17,10 @@ def test_only_staff_of_the_place_record_an_arrival():
     for role, viewer in town.viewers.items():
         visit = town.make(Visit, pair=pair, state="planned", planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
         with suppress(Http404):
-            assert do(pair=pair, data=QueryDict(f"do=begin&visit={visit.uuid}"), by=viewer, now=NOW) == "记下了：到了。"
+            assert (
+                dispatch_pair_button(pair=pair, data=QueryDict(f"do=begin&visit={visit.uuid}"), by=viewer, now=NOW)
+                == "记下了：到了。"
+            )
             recorded.add(role)
         visit.refresh_from_db()
         assert (visit.state, visit.how) == (("begun", "phone") if role in recorded else ("planned", ""))

@@ -9,7 +9,7 @@ from django.http import Http404
 
 from mulin.apps.care.actions import absence, leaving, outcomes, pairing
 from mulin.apps.care.models import Assessment, Pair, Visit
-from mulin.apps.care.queries.due import overdue
+from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
@@ -21,11 +21,13 @@ FIRST, LAST = date(2026, 3, 4), date(2026, 4, 3)
 
 
 def proposed(world: World) -> list[Pair]:
-    return pairing.adopt(run=pairing.propose(path=world.gh.path, by=world.worker, now=NOON), by=world.worker, now=NOON)
+    return pairing.adopt_pairing_run(
+        run=pairing.create_pairing_run(path=world.gh.path, by=world.worker, now=NOON), by=world.worker, now=NOON
+    )
 
 
 def agree(world: World, pair: Pair) -> int:
-    return pairing.answer_many(willing={str(pair.uuid): ["helper", "home"]}, by=world.worker, now=NOON)
+    return pairing.record_pair_agreements(willing={str(pair.uuid): ["helper", "home"]}, by=world.worker, now=NOON)
 
 
 def test_a_pair_with_a_lapsed_assessment_still_takes_up_room(world: World, pair: Pair) -> None:
@@ -51,30 +53,32 @@ def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: s
     leaving.end_pair(pair=pair, side=side, by=world.worker, now=NOON)
     assert tasks(world.worker, "care.alone")
     assert not proposed(world)
-    leaving.allow_again(pair=pair, by=world.worker, now=NOON)
+    leaving.allow_pairing_again(pair=pair, by=world.worker, now=NOON)
     (again,) = proposed(world)
-    pairing.answer(pair=again, side=side, yes=False, by=world.worker, now=NOON)
+    pairing.answer_proposed_pair(pair=again, side=side, yes=False, by=world.worker, now=NOON)
     assert not proposed(world)
 
 
 def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
     before, _during = arranged(pair, world.worker, 1), arranged(pair, world.worker, 5)
-    absence.go_away(helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.li), now=NOON)
+    absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.li), now=NOON)
     assert Visit.objects.get(state="planned") == before
     assert [task.due for task in tasks(world.worker, "care.stand_in")] == [FIRST]
     with pytest.raises(Refusal, match="请假"):
         arranged(pair, world.worker, 6)
-    cover = absence.stand_in(pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON)
+    cover = absence.propose_stand_in(
+        pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
+    )
     agree(world, cover)
     assert "钱阿姨替班" in news(world.wang)
     assert not tasks(world.worker, "care.stand_in")
-    assert overdue(Pair.objects.all(), LAST).get() == cover
+    assert filter_overdue_pairs(Pair.objects.all(), LAST).get() == cover
     with pytest.raises(Refusal, match="不在替班"):
         arranged(cover, world.worker, 40)
     visited(cover, world.worker, days=30)
-    absence.end_due(now=later(days=32))
+    absence.end_expired_absences(now=later(days=32))
     assert Pair.objects.filter(state="active").count() == 2
-    absence.end_due(now=later(days=33))
+    absence.end_expired_absences(now=later(days=33))
     assert Pair.objects.values_list("pk", "next_due").get(state="active") == (pair.pk, date(2026, 4, 8))
     assert "照旧" in news(world.wang)
     assert not list(checks.run_integrity_checks())
@@ -88,38 +92,42 @@ def test_impossible_absences_are_refused(world: World, pair: Pair) -> None:
         (date.min, LAST),
     ):
         with pytest.raises(Refusal):
-            absence.go_away(helper=pair.helper, first_on=first, last_on=last, by=world.worker, now=NOON)
+            absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=last, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        absence.go_away(helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.wang), now=NOON)
+        absence.record_helper_absence(
+            helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.wang), now=NOON
+        )
 
 
 def test_a_full_helper_takes_one_more_only_while_she_stands_in(world: World, pair: Pair) -> None:
     full = helps(person(world, "钱阿姨"), world.worker)
     needs(person(world, "周阿婆"), world.worker)
     paired(world)
-    absence.go_away(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
+    absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="户数满了"):
-        absence.stand_in(pair=pair, helper=full, by=world.worker, now=NOON)
-    assert agree(world, absence.stand_in(pair=pair, helper=full, extra=True, by=world.worker, now=NOON)) == 1
+        absence.propose_stand_in(pair=pair, helper=full, by=world.worker, now=NOON)
+    assert agree(world, absence.propose_stand_in(pair=pair, helper=full, extra=True, by=world.worker, now=NOON)) == 1
     assert not list(checks.run_integrity_checks())
-    absence.come_back(helper=pair.helper, by=world.worker, now=later(days=5))
+    absence.cancel_helper_absence(helper=pair.helper, by=world.worker, now=later(days=5))
     full.refresh_from_db()
     assert (full.capacity, full.pairs.filter(state="active").count()) == (1, 1)
 
 
 def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) -> None:
-    absence.go_away(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
-    cover = absence.stand_in(pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON)
-    pairing.answer(pair=cover, side="home", yes=True, by=world.worker, now=later(days=32))
+    absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
+    cover = absence.propose_stand_in(
+        pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
+    )
+    pairing.answer_proposed_pair(pair=cover, side="home", yes=True, by=world.worker, now=later(days=32))
     with pytest.raises(Refusal, match="已经过了"):
-        pairing.answer(pair=cover, side="helper", yes=True, by=world.worker, now=later(days=33))
+        pairing.answer_proposed_pair(pair=cover, side="helper", yes=True, by=world.worker, now=later(days=33))
 
 
 def test_she_hears_only_the_days_of_an_absence_that_hold(world: World, pair: Pair) -> None:
     how = {"by": world.worker, "now": NOON}
     ring(world.wang, NOON)
     for first in (FIRST, date(2026, 3, 20)):
-        absence.go_away(helper=pair.helper, first_on=first, last_on=LAST, **how)
+        absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=LAST, **how)
     (text,) = waiting_for(world.wang, NOON)
     assert text.startswith("请假的日子改了：")
     assert "3月20日" in text
@@ -127,5 +135,5 @@ def test_she_hears_only_the_days_of_an_absence_that_hold(world: World, pair: Pai
     outcomes.pause_visits(person=world.wang, until=FIRST, **how)
     outcomes.resume_visits(person=world.wang, **how)
     assert "3月20日" in waiting_for(world.wang, NOON)[-1]
-    absence.come_back(helper=pair.helper, **how)
+    absence.cancel_helper_absence(helper=pair.helper, **how)
     assert waiting_for(world.wang, NOON) == ["李志强照旧来看您。"]

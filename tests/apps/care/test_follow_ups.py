@@ -24,7 +24,7 @@ def test_the_neighbour_hears_who_comes_and_when_and_that_it_is_off(world: World,
     row = arranged(pair, seen_by(world.li))
     assert "李志强约好" in news(world.wang)
     assert "12:00" in news(world.wang)
-    visits.cancel(visit=row, by=seen_by(world.li), now=NOON)
+    visits.cancel_visit(visit=row, by=seen_by(world.li), now=NOON)
     assert "李志强约好" not in news(world.wang)
     assert "不用等" in news(world.wang)
 
@@ -55,41 +55,41 @@ def test_a_danger_stays_on_today_until_somebody_dealt_with_it(world: World, pair
 def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pair: Pair) -> None:
     row = arranged(pair, world.worker)
     now = row.ends_at
-    visits.begin(visit=row, how="phone", by=world.worker, now=row.starts_at)
-    visits.end(visit=row, outcome="well", by=world.worker, now=now)
-    visits.confirm(visit=row, happened=False, by=seen_by(world.wang), now=now)
+    visits.begin_visit(visit=row, how="phone", by=world.worker, now=row.starts_at)
+    visits.end_visit(visit=row, outcome="well", by=world.worker, now=now)
+    visits.confirm_or_deny_visit(visit=row, happened=False, by=seen_by(world.wang), now=now)
     assert FollowUp.objects.get().owner.username == "gh-colleague"
     assert "没有核实上" in news(world.li)
     with pytest.raises(Refusal, match="另一位同事"):
-        visits.ask_again(visit=row, by=world.worker, now=now)
-    visits.ask_again(visit=row, by=world.colleague, now=now)
-    assert visits.confirm(visit=row, happened=True, by=seen_by(world.wang), now=now).state == "confirmed"
+        visits.undo_visit_denial(visit=row, by=world.worker, now=now)
+    visits.undo_visit_denial(visit=row, by=world.colleague, now=now)
+    assert visits.confirm_or_deny_visit(visit=row, happened=True, by=seen_by(world.wang), now=now).state == "confirmed"
 
 
 def test_a_helper_who_never_scans_out_is_asked_after(world: World, pair: Pair) -> None:
     row = arranged(pair, world.worker)
-    visits.begin(visit=row, how="code", by=seen_by(world.li), now=row.starts_at)
+    visits.begin_visit(visit=row, how="code", by=seen_by(world.li), now=row.starts_at)
     for hours, waiting in ((2, 0), (3, 1), (20, 1)):
-        visits.lapse(now=later(days=1, hours=hours))
+        visits.cancel_lapsed_visits(now=later(days=1, hours=hours))
         assert len(tasks(world.worker, "care.danger")) == waiting
     said = {"visit": row, "outcome": "well", "now": later(days=2)}
     with pytest.raises(Refusal, match="别人"):
-        visits.end_late(left_at=row.ends_at, by=seen_by(world.li), **said)
+        visits.end_visit_retroactively(left_at=row.ends_at, by=seen_by(world.li), **said)
     with pytest.raises(Refusal, match="八小时"):
-        visits.end_late(left_at=later(days=2), by=world.worker, **said)
-    assert visits.end_late(left_at=row.ends_at, by=world.worker, **said).state == "ended"
+        visits.end_visit_retroactively(left_at=later(days=2), by=world.worker, **said)
+    assert visits.end_visit_retroactively(left_at=row.ends_at, by=world.worker, **said).state == "ended"
     assert not tasks(world.worker, "care.danger")
 
 
 @pytest.mark.parametrize("passed_on", [False, True])
 def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pair: Pair, *, passed_on: bool) -> None:
     called_off, kept = arranged(pair, world.worker, 2), arranged(pair, world.worker, 3)
-    visits.cancel(visit=called_off, by=world.worker, now=NOON)
+    visits.cancel_visit(visit=called_off, by=world.worker, now=NOON)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "不用再去" in news(world.li)
     assert [task.due for task in tasks(world.worker, "care.follow_up")] == [NOON.date()]
     if passed_on:
-        follow_ups.finish(row=FollowUp.objects.get(), result="spoke", by=world.worker, now=NOON)
+        follow_ups.record_follow_up_result(row=FollowUp.objects.get(), result="spoke", by=world.worker, now=NOON)
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert Visit.objects.get(state="planned") == kept
     assert "不用再去" not in news(world.li)
@@ -101,16 +101,18 @@ def test_a_worker_who_is_also_the_helper_checks_nothing_of_her_own(world: World)
     both = replace(world.worker, person=str(world.li.uuid))
     needs(world.wang, both)
     helps(world.li, both)
-    (pair,) = pairing.adopt(run=pairing.propose(path=world.gh.path, by=both, now=NOON), by=both, now=NOON)
-    pairing.answer(pair=pair, side="helper", yes=True, by=both, now=NOON)
+    (pair,) = pairing.adopt_pairing_run(
+        run=pairing.create_pairing_run(path=world.gh.path, by=both, now=NOON), by=both, now=NOON
+    )
+    pairing.answer_proposed_pair(pair=pair, side="helper", yes=True, by=both, now=NOON)
     with pytest.raises(Refusal, match="同事"):
-        pairing.answer(pair=pair, side="home", yes=True, by=both, now=NOON)
-    pairing.answer(pair=pair, side="home", yes=True, by=world.colleague, now=NOON)
+        pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=both, now=NOON)
+    pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=world.colleague, now=NOON)
     row = visited(pair, both, "danger")
     with pytest.raises(Refusal, match="不能自己核实"):
-        visits.confirm(visit=row, happened=True, by=both, now=row.ends_at)
+        visits.confirm_or_deny_visit(visit=row, happened=True, by=both, now=row.ends_at)
     with pytest.raises(Refusal, match="同事"):
-        visits.asked(visit=row, by=both, now=row.ends_at)
+        visits.mark_visit_followed_up(visit=row, by=both, now=row.ends_at)
 
 
 def test_a_death_entered_twice_is_undone_whole(world: World, pair: Pair) -> None:
@@ -139,7 +141,7 @@ def test_after_a_mistaken_death_she_hears_that_her_helper_took_leave_meanwhile(w
     arranged(pair, world.worker, 3)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     days = {"first_on": later(days=2).date(), "last_on": later(days=30).date()}
-    absence.go_away(helper=pair.helper, by=world.worker, now=NOON, **days)
+    absence.record_helper_absence(helper=pair.helper, by=world.worker, now=NOON, **days)
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert "请假" in news(world.wang)
     assert not Visit.objects.filter(state="planned").exists()

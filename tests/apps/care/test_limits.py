@@ -16,17 +16,17 @@ pytestmark = pytest.mark.django_db
 
 
 def plan(world: World, pair: Pair, starts: str, minutes: int = 60) -> Visit:
-    return visits.plan(
+    return visits.plan_visit(
         pair=pair, starts_at=moment(starts), minutes=minutes, service="company", by=world.worker, now=NOON
     )
 
 
 def begin(world: World, visit: Visit, now: str) -> Visit:
-    return visits.begin(visit=visit, how="code", by=seen_by(world.li), now=moment(now))
+    return visits.begin_visit(visit=visit, how="code", by=seen_by(world.li), now=moment(now))
 
 
 def end(world: World, visit: Visit, now: str, outcome: str = "well") -> Visit:
-    return visits.end(visit=visit, outcome=outcome, by=seen_by(world.li), now=moment(now))
+    return visits.end_visit(visit=visit, outcome=outcome, by=seen_by(world.li), now=moment(now))
 
 
 def next_due() -> str:
@@ -38,7 +38,7 @@ def due_days(world: World, kind: str, now: str) -> list[str]:
 
 
 def is_listed(world: World, which: str, *days: str) -> list[bool]:
-    return [pairs.listed(world.worker, which, day(on)).exists() for on in days]
+    return [pairs.select_pairs_for_list(world.worker, which, day(on)).exists() for on in days]
 
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
@@ -59,7 +59,7 @@ def test_a_visit_begins_on_its_day_ends_within_twelve_hours_and_sets_the_next_du
     assert next_due() == "2026-03-09"
     end(world, visit, "2026-03-05 07:00")
     assert (next_due(), due_days(world, "care.confirm", "2026-03-05 08:00")) == ("2026-03-12", ["2026-03-08"])
-    visits.confirm(visit=visit, happened=False, by=world.colleague, now=moment("2026-03-06 07:00"))
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=world.colleague, now=moment("2026-03-06 07:00"))
     assert next_due() == "2026-03-06"
 
 
@@ -68,7 +68,7 @@ def test_a_worker_records_a_forgotten_end_of_up_to_eight_hours(world: World, pai
 
     def end_late(left: str, now: str) -> str:
         times = {"left_at": moment(f"2026-03-04 {left}"), "now": moment(f"2026-03-04 {now}")}
-        return refusal_of(visits.end_late, visit=visit, outcome="well", by=world.worker, **times)
+        return refusal_of(visits.end_visit_retroactively, visit=visit, outcome="well", by=world.worker, **times)
 
     assert "还早" in end_late("09:00", "18:00")
     assert "八小时" in end_late("17:01", "18:00")
@@ -86,7 +86,7 @@ def test_a_helper_is_rung_an_hour_after_the_agreed_length_and_the_visit_lapses_a
         ("21:10", 1, "begun"),
         ("21:11", 1, "cancelled"),
     ):
-        visits.lapse(now=moment(f"2026-03-04 {now}"))
+        visits.cancel_lapsed_visits(now=moment(f"2026-03-04 {now}"))
         found = FollowUp.objects.filter(kind=FollowUp.Kind.LEFT_OPEN).count()
         assert (found, Visit.objects.get().state) == (rung, state), now
 
@@ -97,15 +97,21 @@ def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World
         [],
         ["2026-03-10"],
     ]
-    assert [week.agreed(world.worker, moment(now)).count() for now in ("2026-03-04 05:59", "2026-03-04 06:00")] == [
+    assert [
+        week.select_upcoming_visits(world.worker, moment(now)).count()
+        for now in ("2026-03-04 05:59", "2026-03-04 06:00")
+    ] == [
         1,
         0,
     ]
-    assert [visits.lapse(now=moment(now)) for now in ("2026-03-11 06:00", "2026-03-11 06:01")] == [0, 1]
+    assert [visits.cancel_lapsed_visits(now=moment(now)) for now in ("2026-03-11 06:00", "2026-03-11 06:01")] == [0, 1]
 
 
 def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(world: World, pair: Pair) -> None:
-    assert [week.due(world.worker, day(on)).count() for on in ("2026-03-01", "2026-03-02")] == [0, 1]
+    assert [week.select_pairs_due_planning(world.worker, day(on)).count() for on in ("2026-03-01", "2026-03-02")] == [
+        0,
+        1,
+    ]
     assert is_listed(world, "soon", "2026-03-05", "2026-03-06", "2026-03-09", "2026-03-10") == [
         False,
         True,
@@ -114,7 +120,7 @@ def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(wor
     ]
     assert is_listed(world, "late", "2026-03-09", "2026-03-10") == [False, True]
     assert is_listed(world, "long", "2026-03-16", "2026-03-17") == [False, True]
-    assert pairs.counts(world.worker, day("2026-03-10")) == pairs.Counts(
+    assert pairs.count_managed_pairs(world.worker, day("2026-03-10")) == pairs.PairCounts(
         active=1, late=1, asked=0, due=1, found=0, far=0
     )
 
@@ -139,13 +145,13 @@ def test_a_new_assessment_brings_the_next_visit_forward_but_never_puts_it_off(wo
 def test_a_helper_is_to_be_found_within_a_week_and_the_riskiest_household_is_first(world: World) -> None:
     needs(world.wang, world.worker, risk=2)
     needs(world.li, world.worker, risk=3)
-    assert [row.person for row in pairs.alone(world.worker)] == [world.li, world.wang]
+    assert [row.person for row in pairs.select_unpaired_assessments(world.worker)] == [world.li, world.wang]
     assert due_days(world, "care.alone", "2026-03-03") == ["2026-03-09"] * 2
 
 
 def go_away(world: World, first: str, last: str) -> str:
     days = {"first_on": day(first), "last_on": day(last)}
-    return refusal_of(absence.go_away, helper=Helper.objects.get(), by=world.worker, now=NOON, **days)
+    return refusal_of(absence.record_helper_absence, helper=Helper.objects.get(), by=world.worker, now=NOON, **days)
 
 
 def test_an_absence_reaches_183_days_each_way(world: World, pair: Pair) -> None:
@@ -163,7 +169,7 @@ def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world
     states = Visit.objects.order_by("starts_at").values_list("state", flat=True)
     assert list(states) == ["planned", "cancelled", "cancelled", "planned"]
     for now, until in (("2026-03-12 23:59", day("2026-03-12")), ("2026-03-13 00:00", None)):
-        absence.end_due(now=moment(now))
+        absence.end_expired_absences(now=moment(now))
         assert Helper.objects.get().away_until == until
 
 
@@ -186,12 +192,12 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
 
 
 def test_an_emergency_opens_a_door_for_24_hours(world: World) -> None:
-    opened = emergency.break_glass(person=world.wang, reason="silent", by=world.stranger, now=NOON)
+    opened = emergency.open_emergency_access(person=world.wang, reason="silent", by=world.stranger, now=NOON)
     assert opened.until == moment("2026-03-03 12:00")
 
 
 def test_how_long_records_of_care_are_kept(world: World, pair: Pair) -> None:
-    emergency.break_glass(person=world.wang, reason="silent", by=world.stranger, now=NOON)
+    emergency.open_emergency_access(person=world.wang, reason="silent", by=world.stranger, now=NOON)
     Pair.objects.update(state="ended", ended_at=NOON)
     Assessment.objects.update(ended_at=NOON)
     assert Run.objects.count() == 1

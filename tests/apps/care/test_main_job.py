@@ -9,11 +9,11 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.care.actions import pairing, visits
-from mulin.apps.care.actions.needing import Needed, assess
+from mulin.apps.care.actions.needing import AssessmentInput, record_assessment
 from mulin.apps.care.models import Pair, Run, Visit
 from mulin.apps.care.queries import mine
-from mulin.apps.care.queries.due import at_risk, found, overdue
-from mulin.apps.care.queries.proposals import told as told_of
+from mulin.apps.care.queries.due import filter_overdue_pairs, filter_pairs_at_risk, filter_pairs_with_findings
+from mulin.apps.care.queries.proposals import build_run_context as told_of
 from mulin.core import gate, publishing
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.people.actions import withdraw_consent
@@ -45,27 +45,27 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
     needs(world.wang, world.worker)
     li = seen_by(world.li)
     helps(world.li, world.worker)
-    run = pairing.propose(path="BG/GH/", by=world.worker, now=NOON)
-    found = pairing.proposal(run)
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    found = pairing.load_proposal(run)
     assert (found.proven, found.cover, found.alone) == (True, ((2, 1, 1, 0, 1),), ())
-    (pair,) = pairing.adopt(run=run, by=world.worker, now=NOON)
-    assert mine.whom_i_help(li) == []
-    assert [[str(need) for need in words] for _pair, words in mine.asked(li)] == [["有人说说话"]]
-    pairing.answer(pair=pair, side="helper", yes=True, by=li, now=NOON)
-    assert mine.whom_i_help(li) == []
-    pair = pairing.answer(pair=pair, side="home", yes=True, by=world.worker, now=NOON)
-    assert mine.whom_i_help(li) == [pair]
+    (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
+    assert mine.list_own_helping_pairs(li) == []
+    assert [[str(need) for need in words] for _pair, words in mine.list_pairs_awaiting_helper(li)] == [["有人说说话"]]
+    pairing.answer_proposed_pair(pair=pair, side="helper", yes=True, by=li, now=NOON)
+    assert mine.list_own_helping_pairs(li) == []
+    pair = pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=world.worker, now=NOON)
+    assert mine.list_own_helping_pairs(li) == [pair]
     assert pair.next_due == TODAY + timedelta(days=7)
 
     start = later(days=2)
-    visit = visits.plan(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
-    assert mine.at_door(li, mine.door_code(world.wang)) == pair
-    assert mine.at_door(seen_by(world.wang), mine.door_code(world.wang)) is None
-    visit = visits.begin(visit=visit, how="code", by=li, now=start)
-    visit = visits.end(visit=visit, outcome="well", by=li, now=start + timedelta(minutes=50))
+    visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
+    assert mine.find_pair_by_door_code(li, mine.derive_door_code(world.wang)) == pair
+    assert mine.find_pair_by_door_code(seen_by(world.wang), mine.derive_door_code(world.wang)) is None
+    visit = visits.begin_visit(visit=visit, how="code", by=li, now=start)
+    visit = visits.end_visit(visit=visit, outcome="well", by=li, now=start + timedelta(minutes=50))
     with pytest.raises(Http404):
-        visits.confirm(visit=visit, happened=True, by=li, now=later(days=3))
-    visit = visits.confirm(visit=visit, happened=True, by=world.callback, now=later(days=3))
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=li, now=later(days=3))
+    visit = visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=3))
     assert visit.state == Visit.State.CONFIRMED
     pair.refresh_from_db()
     assert pair.next_due == TODAY + timedelta(days=9)
@@ -80,14 +80,16 @@ def test_who_wrote_it_down_does_not_confirm_it(world: World, told: list[HelpGive
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
-    visit = visits.plan(pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=world.worker, now=NOON)
-    visits.begin(visit=visit, how="phone", by=world.worker, now=later(hours=1))
-    visit = visits.end(visit=visit, outcome="well", by=world.colleague, now=later(hours=2))
+    visit = visits.plan_visit(
+        pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=world.worker, now=NOON
+    )
+    visits.begin_visit(visit=visit, how="phone", by=world.worker, now=later(hours=1))
+    visit = visits.end_visit(visit=visit, outcome="well", by=world.colleague, now=later(hours=2))
     for who in (world.worker, world.colleague):
         with pytest.raises(Refusal):
-            visits.confirm(visit=visit, happened=True, by=who, now=later(hours=3))
+            visits.confirm_or_deny_visit(visit=visit, happened=True, by=who, now=later(hours=3))
     assert not told
-    visits.confirm(visit=visit, happened=False, by=seen_by(world.wang), now=later(days=1))
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=later(days=1))
     assert not told
     pair.refresh_from_db()
     assert pair.next_due == TODAY + timedelta(days=1), "nobody came, so somebody has to go"
@@ -99,15 +101,17 @@ def test_nothing_is_earned_where_nobody_was_met_and_somebody_looks_again_the_nex
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
-    visit = visits.plan(pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=world.worker, now=NOON)
+    visit = visits.plan_visit(
+        pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=world.worker, now=NOON
+    )
     with pytest.raises(Refusal):
-        visits.end(visit=visit, outcome="well", by=world.worker, now=later(hours=1))
-    visits.begin(visit=visit, how="phone", by=world.worker, now=later(hours=1))
+        visits.end_visit(visit=visit, outcome="well", by=world.worker, now=later(hours=1))
+    visits.begin_visit(visit=visit, how="phone", by=world.worker, now=later(hours=1))
     with pytest.raises(Refusal, match="走的时间"):
-        visits.end(visit=visit, outcome="well", by=world.worker, now=NOON)
-    visit = visits.end(visit=visit, outcome="nobody", by=world.worker, now=later(hours=2))
+        visits.end_visit(visit=visit, outcome="well", by=world.worker, now=NOON)
+    visit = visits.end_visit(visit=visit, outcome="nobody", by=world.worker, now=later(hours=2))
     with pytest.raises(Refusal):
-        visits.confirm(visit=visit, happened=True, by=world.callback, now=later(days=1))
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=1))
     pair.refresh_from_db()
     assert (pair.next_due, told) == (TODAY + timedelta(days=1), [])
 
@@ -119,7 +123,9 @@ def test_a_visit_is_planned_beforehand_and_nobody_is_in_two_places(world: World)
     one, other = paired(world)
 
     def plan(pair: Pair, **span: float) -> Visit:
-        return visits.plan(pair=pair, starts_at=later(**span), minutes=60, service="company", by=world.worker, now=NOON)
+        return visits.plan_visit(
+            pair=pair, starts_at=later(**span), minutes=60, service="company", by=world.worker, now=NOON
+        )
 
     plan(one, hours=2)
     for pair, span in ((other, {"hours": 2.5}), (one, {"hours": 0}), (one, {"hours": -3}), (one, {"days": 300})):
@@ -134,12 +140,12 @@ def test_late_is_said_in_one_place_and_risk_before_it(world: World) -> None:
     (pair,) = paired(world)
     every, due = Pair.objects.all(), pair.next_due
     assert due
-    assert not overdue(every, due).exists()
-    assert overdue(every, due + timedelta(days=1)).get() == pair
-    assert not at_risk(every, due - timedelta(days=4)).exists()
-    assert at_risk(every, due - timedelta(days=3)).get() == pair
-    visits.plan(pair=pair, starts_at=later(days=6), minutes=30, service="company", by=world.worker, now=NOON)
-    assert not at_risk(every, due - timedelta(days=3)).exists()
+    assert not filter_overdue_pairs(every, due).exists()
+    assert filter_overdue_pairs(every, due + timedelta(days=1)).get() == pair
+    assert not filter_pairs_at_risk(every, due - timedelta(days=4)).exists()
+    assert filter_pairs_at_risk(every, due - timedelta(days=3)).get() == pair
+    visits.plan_visit(pair=pair, starts_at=later(days=6), minutes=30, service="company", by=world.worker, now=NOON)
+    assert not filter_pairs_at_risk(every, due - timedelta(days=3)).exists()
 
 
 def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> None:
@@ -150,20 +156,20 @@ def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> N
 
     def visit(outcome: str, days: int) -> Visit:
         start = later(days=days)
-        row = visits.plan(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
-        visits.begin(visit=row, how="phone", by=world.worker, now=start)
-        return visits.end(visit=row, outcome=outcome, by=world.worker, now=start + timedelta(minutes=20))
+        row = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
+        visits.begin_visit(visit=row, how="phone", by=world.worker, now=start)
+        return visits.end_visit(visit=row, outcome=outcome, by=world.worker, now=start + timedelta(minutes=20))
 
     worse = visit("worse", 1)
-    assert found(every).get() == pair
+    assert filter_pairs_with_findings(every).get() == pair
     with pytest.raises(Http404):
-        visits.asked(visit=worse, by=seen_by(world.li), now=later(days=2))
-    visits.asked(visit=worse, by=world.colleague, now=later(days=2))
-    assert not found(every).exists()
+        visits.mark_visit_followed_up(visit=worse, by=seen_by(world.li), now=later(days=2))
+    visits.mark_visit_followed_up(visit=worse, by=world.colleague, now=later(days=2))
+    assert not filter_pairs_with_findings(every).exists()
     visit("thing", 3)
-    assert found(every).get() == pair
+    assert filter_pairs_with_findings(every).get() == pair
     visit("well", 5)
-    assert not found(every).exists(), "the next visit found nothing any more"
+    assert not filter_pairs_with_findings(every).exists(), "the next visit found nothing any more"
 
 
 def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, told: list[HelpGiven]) -> None:
@@ -171,34 +177,37 @@ def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, to
     helps(world.li, world.worker)
     (pair,) = paired(world)
     start = later(hours=1)
-    visit = visits.plan(pair=pair, starts_at=start, minutes=60, service="company", by=world.worker, now=NOON)
-    visit = visits.begin(visit=visit, how="phone", by=world.worker, now=start)
+    visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=world.worker, now=NOON)
+    visit = visits.begin_visit(visit=visit, how="phone", by=world.worker, now=start)
     with pytest.raises(Refusal, match="说不准"):
-        visits.end(visit=visit, outcome="well", by=world.worker, now=start + timedelta(hours=25))
-    assert (visits.lapse(now=start + timedelta(hours=12)), visits.lapse(now=start + timedelta(hours=13))) == (0, 1)
+        visits.end_visit(visit=visit, outcome="well", by=world.worker, now=start + timedelta(hours=25))
+    assert (
+        visits.cancel_lapsed_visits(now=start + timedelta(hours=12)),
+        visits.cancel_lapsed_visits(now=start + timedelta(hours=13)),
+    ) == (0, 1)
     pair.refresh_from_db()
     assert (pair.next_due, told) == (TODAY + timedelta(days=7), [])
 
 
 def test_without_her_yes_nothing_is_written_and_taking_it_back_ends_it(world: World) -> None:
-    said = Needed(needs=["company"], risk=2, every=7, expires_on=TODAY + timedelta(days=90))
+    said = AssessmentInput(needs=["company"], risk=2, every=7, expires_on=TODAY + timedelta(days=90))
     with pytest.raises(Refusal):
-        assess(person=world.wang, said=said, by=world.worker, now=NOON)
+        record_assessment(person=world.wang, said=said, by=world.worker, now=NOON)
     assert not world.wang.consents.exists()
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
     withdraw_consent(person=world.wang, purpose="care", by=seen_by(world.wang), now=later(days=1))
     pair.refresh_from_db()
-    assert (pair.state, pair.end, mine.whom_i_help(seen_by(world.li))) == ("ended", "consent", [])
+    assert (pair.state, pair.end, mine.list_own_helping_pairs(seen_by(world.li))) == ("ended", "consent", [])
     with pytest.raises(Refusal):
-        pairing.propose(path="BG/GH/", by=world.worker, now=later(days=1))
+        pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=1))
 
 
 def test_a_lapsed_assessment_pairs_nobody_and_says_so(world: World) -> None:
     needs(world.wang, world.worker, expires_on=TODAY + timedelta(days=5))
     helps(world.li, world.worker)
-    found = pairing.proposal(pairing.propose(path="BG/GH/", by=world.worker, now=later(days=6)))
+    found = pairing.load_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=6)))
     assert (found.lines, [one.reason for one in found.alone]) == ((), ["not_assessed"])
 
 
@@ -206,7 +215,7 @@ def test_who_helps_and_is_helped_is_not_sent_to_her_own_door(world: World) -> No
     Person.objects.update(household=None)
     needs(world.li, world.worker)
     helps(world.li, world.worker)
-    found = pairing.proposal(pairing.propose(path="BG/GH/", by=world.worker, now=NOON))
+    found = pairing.load_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert (found.lines, [one.counts for one in found.alone]) == ((), [{"banned": 1}])
 
 
@@ -214,7 +223,7 @@ def test_nobody_is_proposed_to_somebody_she_lives_with(world: World) -> None:
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
-    found = pairing.proposal(pairing.propose(path="BG/GH/", by=world.worker, now=NOON))
+    found = pairing.load_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert (found.lines, [one.counts for one in found.alone]) == ((), [{"banned": 1}])
 
 
@@ -222,8 +231,8 @@ def test_where_nobody_has_room_left_a_change_moves_others_too(world: World) -> N
     for number in range(12):
         needs(person(world, f"邻居{number}"), world.worker)
         helps(person(world, f"义工{number}"), world.worker)
-    run = pairing.propose(path="BG/GH/", by=world.worker, now=NOON)
-    found = pairing.proposal(run)
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    found = pairing.load_proposal(run)
     assert len(found.lines) == 12
     assert all(line.more <= 3600 for line in found.lines), "no walk is that long"
     assert all(one.next_best for one in told_of(run, found)["new"])
@@ -237,9 +246,9 @@ def test_only_those_who_arrange_help_there_do(world: World) -> None:
         assert not gate.filter_visible(Pair.objects.all(), by, "read").exists()
         assert not gate.filter_visible(Run.objects.all(), by, "read").exists()
         with pytest.raises(Http404):
-            pairing.propose(path="BG/GH/", by=by, now=NOON)
+            pairing.create_pairing_run(path="BG/GH/", by=by, now=NOON)
         with pytest.raises(Http404):
-            visits.plan(pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=by, now=NOON)
+            visits.plan_visit(pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=by, now=NOON)
 
 
 def test_the_door_code_finds_the_running_visit_before_a_later_one_of_the_day(world: World) -> None:
@@ -248,10 +257,11 @@ def test_the_door_code_finds_the_running_visit_before_a_later_one_of_the_day(wor
     (pair,) = paired(world)
     li = seen_by(world.li)
     first, second = (
-        visits.plan(pair=pair, starts_at=later(hours=n), minutes=30, service="company", by=li, now=NOON) for n in (1, 4)
+        visits.plan_visit(pair=pair, starts_at=later(hours=n), minutes=30, service="company", by=li, now=NOON)
+        for n in (1, 4)
     )
-    assert mine.today(pair, TODAY) == first
-    visits.begin(visit=first, how="code", by=li, now=later(hours=1))
-    assert mine.today(pair, TODAY) == first
-    visits.end(visit=first, outcome="well", by=li, now=later(hours=2))
-    assert mine.today(pair, TODAY) == second
+    assert mine.find_visit_for_day(pair, TODAY) == first
+    visits.begin_visit(visit=first, how="code", by=li, now=later(hours=1))
+    assert mine.find_visit_for_day(pair, TODAY) == first
+    visits.end_visit(visit=first, outcome="well", by=li, now=later(hours=2))
+    assert mine.find_visit_for_day(pair, TODAY) == second

@@ -11,10 +11,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.care.actions import leaving, pairing, visits, weekly, whole_street
-from mulin.apps.care.actions.weekly import Agreed, Slip
+from mulin.apps.care.actions.weekly import AgreedVisit, VisitSlip
 from mulin.apps.care.models import Pair, Run, Visit
 from mulin.apps.care.queries import week
-from mulin.apps.care.queries.proposals import told as told_of
+from mulin.apps.care.queries.proposals import build_run_context as told_of
 from mulin.apps.timebank.models import Help
 from mulin.core import publishing
 from mulin.core.events import HelpConfirmed, HelpGiven
@@ -55,41 +55,47 @@ def test_slips_that_came_back_begin_the_pairs_both_sides_signed(world: World) ->
     needs(world.wang, world.worker)
     needs(person(world, "周阿婆"), world.worker)
     helps(world.li, world.worker, capacity=2)
-    one, other = pairing.adopt(run=pairing.propose(path="BG/GH/", by=world.worker, now=NOON), by=world.worker, now=NOON)
+    one, other = pairing.adopt_pairing_run(
+        run=pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON), by=world.worker, now=NOON
+    )
     willing = {str(one.uuid): ["home", "helper"], str(other.uuid): ["home"]}
     with pytest.raises(Http404):
-        pairing.answer_many(willing=willing, by=world.stranger, now=NOON)
-    assert pairing.answer_many(willing=willing, by=world.worker, now=NOON) == 1
+        pairing.record_pair_agreements(willing=willing, by=world.stranger, now=NOON)
+    assert pairing.record_pair_agreements(willing=willing, by=world.worker, now=NOON) == 1
     one.refresh_from_db()
     other.refresh_from_db()
     assert (one.state, one.next_due) == ("active", TODAY + timedelta(days=7))
     assert (other.state, bool(other.home_yes_at), other.helper_yes_at) == ("proposed", True, None)
-    assert pairing.answer_many(willing=willing, by=world.worker, now=later(hours=1)) == 0, "typed in twice"
+    assert pairing.record_pair_agreements(willing=willing, by=world.worker, now=later(hours=1)) == 0, "typed in twice"
 
 
 def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> None:
     rows = two(world)
-    found = week.proposed(rows, TODAY)
+    found = week.suggest_visit_times(rows, TODAY)
     assert len({one.starts_at for one in found}) == 2
     assert all(to_local_date(one.starts_at) <= TODAY + timedelta(days=7) for one in found)
     assert all(one.starts_at.astimezone(week.ZONE).hour >= 14 for one in found), "she has time in the afternoon"
-    agreed = [Agreed(one.pair, one.starts_at, one.service) for one in found]
+    agreed = [AgreedVisit(one.pair, one.starts_at, one.service) for one in found]
     with pytest.raises(Refusal, match="不能约两次"):
-        weekly.plan_many(agreed=[agreed[0], Agreed(rows[1], found[0].starts_at, "company")], by=world.worker, now=NOON)
-    assert len(weekly.plan_many(agreed=agreed, by=world.worker, now=NOON)) == 2
-    assert weekly.plan_many(agreed=agreed, by=world.worker, now=NOON) == [], "pressed twice"
-    assert not week.due(world.worker, TODAY).exists()
+        weekly.plan_weekly_visits(
+            agreed=[agreed[0], AgreedVisit(rows[1], found[0].starts_at, "company")], by=world.worker, now=NOON
+        )
+    assert len(weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)) == 2
+    assert weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON) == [], "pressed twice"
+    assert not week.select_pairs_due_planning(world.worker, TODAY).exists()
 
 
 def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: World, told: list[HelpGiven]) -> None:
     rows = two(world)
     start = later(days=1)
-    agreed = [Agreed(row, start + number * HOUR, "company") for number, row in enumerate(rows)]
-    one, other = weekly.plan_many(agreed=agreed, by=world.worker, now=NOON)
+    agreed = [AgreedVisit(row, start + number * HOUR, "company") for number, row in enumerate(rows)]
+    one, other = weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)
     then = start + timedelta(days=2)
 
-    def slip(visit: Visit, began: int, ended: int, *, signed: bool = True) -> Slip:
-        return Slip(visit, start + timedelta(minutes=began), start + timedelta(minutes=ended), "well", signed=signed)
+    def slip(visit: Visit, began: int, ended: int, *, signed: bool = True) -> VisitSlip:
+        return VisitSlip(
+            visit, start + timedelta(minutes=began), start + timedelta(minutes=ended), "well", signed=signed
+        )
 
     for wrong, why in (
         ([slip(one, 50, 10)], "还早"),
@@ -98,18 +104,25 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
         ([slip(one, 0, 60), slip(other, 30, 90)], "同一个时间在两户"),
     ):
         with pytest.raises(Refusal, match=why):
-            weekly.type_in(slips=wrong, by=world.worker, now=then)
-    assert weekly.type_in(slips=[slip(one, 0, 55), slip(other, 60, 100, signed=False)], by=world.worker, now=then) == 1
+            weekly.record_visit_slips(slips=wrong, by=world.worker, now=then)
+    assert (
+        weekly.record_visit_slips(
+            slips=[slip(one, 0, 55), slip(other, 60, 100, signed=False)], by=world.worker, now=then
+        )
+        == 1
+    )
     assert [(help_.served, help_.confirmer, help_.recorder) for help_ in told] == [
-        (str(rows[0].person.uuid), str(rows[0].person.uuid), visits.identity(world.worker))
+        (str(rows[0].person.uuid), str(rows[0].person.uuid), visits.get_actor_uuid(world.worker))
     ]
     other.refresh_from_db()
     with pytest.raises(Refusal):
-        visits.confirm(visit=other, happened=True, by=world.worker, now=then)
-    visits.confirm(visit=other, happened=True, by=world.callback, now=then)
+        visits.confirm_or_deny_visit(visit=other, happened=True, by=world.worker, now=then)
+    visits.confirm_or_deny_visit(visit=other, happened=True, by=world.callback, now=then)
     rows[0].refresh_from_db()
     assert rows[0].next_due == to_local_date(start) + timedelta(days=7)
-    assert not weekly.type_in(slips=[slip(one, 0, 55)], by=world.worker, now=then), "the same slip at another desk"
+    assert not weekly.record_visit_slips(slips=[slip(one, 0, 55)], by=world.worker, now=then), (
+        "the same slip at another desk"
+    )
     assert len(told) == 2
     assert not list(checks.run_integrity_checks())
     Visit.objects.filter(pk=one.pk).update(ended_at=start + timedelta(minutes=61))  # the other began a minute before
@@ -118,41 +131,43 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
 
 def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
     (pair, _other) = two(world)
-    (visit,) = weekly.plan_many(agreed=[Agreed(pair, later(days=1), "company")], by=world.worker, now=NOON)
-    assert visits.lapse(now=later(days=7)) == 0
-    assert list(week.on_paper(world.worker, later(days=7))) == [visit]
-    assert visits.lapse(now=later(days=9)) == 1
-    assert not week.on_paper(world.worker, later(days=9)).exists()
+    (visit,) = weekly.plan_weekly_visits(
+        agreed=[AgreedVisit(pair, later(days=1), "company")], by=world.worker, now=NOON
+    )
+    assert visits.cancel_lapsed_visits(now=later(days=7)) == 0
+    assert list(week.select_visits_awaiting_slips(world.worker, later(days=7))) == [visit]
+    assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
+    assert not week.select_visits_awaiting_slips(world.worker, later(days=9)).exists()
 
 
 def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) -> None:
     one, other = two(world)
     hours = ((one, 24), (other, 27))
-    before, after = weekly.plan_many(
-        agreed=[Agreed(pair, later(hours=hour), "company") for pair, hour in hours], by=world.worker, now=NOON
+    before, after = weekly.plan_weekly_visits(
+        agreed=[AgreedVisit(pair, later(hours=hour), "company") for pair, hour in hours], by=world.worker, now=NOON
     )
     ended = later(hours=26)
     for pair in (one, other):
         leaving.end_pair(pair=pair, side="home", by=world.worker, now=ended)
-    assert list(week.on_paper(world.worker, later(days=3))) == [before]
+    assert list(week.select_visits_awaiting_slips(world.worker, later(days=3))) == [before]
     after.refresh_from_db()
     assert after.state == "cancelled"
 
-    def slip(hour: float) -> Slip:
-        return Slip(before, later(hours=hour), later(hours=hour + 0.5), "well", signed=True)
+    def slip(hour: float) -> VisitSlip:
+        return VisitSlip(before, later(hours=hour), later(hours=hour + 0.5), "well", signed=True)
 
     with pytest.raises(Refusal, match="已经不结对了"):
-        weekly.type_in(slips=[slip(26.5)], by=world.worker, now=later(days=3))
+        weekly.record_visit_slips(slips=[slip(26.5)], by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="没有在结对"):
-        visits.begin(visit=before, how="phone", by=world.worker, now=ended)
-    assert weekly.type_in(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
+        visits.begin_visit(visit=before, how="phone", by=world.worker, now=ended)
+    assert weekly.record_visit_slips(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
 
 
 def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(world: World, time_machine) -> None:
-    agreed = [Agreed(pair, later(hours=hour), "company") for pair, hour in zip(two(world), (24, 27), strict=True)]
-    lapsed, off = weekly.plan_many(agreed=agreed, by=world.worker, now=NOON)
-    visits.cancel(visit=off, by=world.worker, now=NOON)
-    assert visits.lapse(now=later(days=9)) == 1
+    agreed = [AgreedVisit(pair, later(hours=hour), "company") for pair, hour in zip(two(world), (24, 27), strict=True)]
+    lapsed, off = weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)
+    visits.cancel_visit(visit=off, by=world.worker, now=NOON)
+    assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
     time_machine.move_to(later(days=20))
     client, page = signed_in("gh-worker", "worker", world.gh), reverse("care:slips")
     assert str(lapsed.uuid) not in client.get(page).text
@@ -172,28 +187,30 @@ def test_whose_assessment_has_run_out_keeps_her_helper_and_is_counted(world: Wor
     helps(world.li, world.worker, capacity=2)
     paired(world)
     needs(person(world, "周阿婆"), world.worker, expires_on=later(days=300).date())
-    run = pairing.propose(path="BG/GH/", by=world.worker, now=later(days=200))
-    shown = told_of(run, pairing.proposal(run))
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=200))
+    shown = told_of(run, pairing.load_proposal(run))
     assert (len(shown["new"]), shown["stays"], shown["lapsed"]) == (1, 1, 1)
 
 
 def test_a_helper_is_at_one_door_at_a_time(world: World) -> None:
     one, other = two(world)
-    first, second = weekly.plan_many(
-        agreed=[Agreed(one, later(hours=1), "company"), Agreed(other, later(hours=2), "company")],
+    first, second = weekly.plan_weekly_visits(
+        agreed=[AgreedVisit(one, later(hours=1), "company"), AgreedVisit(other, later(hours=2), "company")],
         by=world.worker,
         now=NOON,
     )
-    visits.begin(visit=first, how="phone", by=world.worker, now=later(hours=1))
+    visits.begin_visit(visit=first, how="phone", by=world.worker, now=later(hours=1))
     with pytest.raises(Refusal, match="另一户"):
-        visits.begin(visit=second, how="phone", by=world.worker, now=later(hours=2))
+        visits.begin_visit(visit=second, how="phone", by=world.worker, now=later(hours=2))
 
 
 def test_the_pages_do_it(world: World) -> None:
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     client = signed_in("gh-worker", "worker", world.gh)
-    (pair,) = pairing.adopt(run=pairing.propose(path="BG/GH/", by=world.worker, now=NOON), by=world.worker, now=NOON)
+    (pair,) = pairing.adopt_pairing_run(
+        run=pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON), by=world.worker, now=NOON
+    )
     name = str(pair.uuid)
     client.post(reverse("care:answers"), {"home": name, "helper": name})
     pair.refresh_from_db()
@@ -237,11 +254,11 @@ def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: p
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     client = signed_in("gh-worker", "worker", world.gh)
-    monkeypatch.setattr(whole_street, "QUICK", 0)
+    monkeypatch.setattr(whole_street, "MAX_INLINE_HOUSEHOLDS", 0)
     waits = client.post(reverse("care:runs"), {"place": "GH"})
     assert not Run.objects.exists()
     assert client.get(waits.url).status_code == 200
     assert run_next_job(lambda: timezone.now() + timedelta(days=400)) is not None
     run = Run.objects.get()
     assert reverse("care:run", args=[run.uuid]) in client.get(waits.url).content.decode()
-    assert pairing.proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"
+    assert pairing.load_proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"

@@ -33,7 +33,7 @@ def test_two_records_of_somebody_who_is_helped(world: World) -> None:
     for her in (one, two):
         needs(her, world.worker)
     assert len(paired(world)) == 2
-    visit = visits.plan(
+    visit = visits.plan_visit(
         pair=Pair.objects.get(person=two), service="company", starts_at=later(days=1), minutes=60,
         by=world.worker, now=NOON,
     )  # fmt: skip
@@ -83,6 +83,6 @@ def test_more_households_than_one_helper_has(world: World) -> None:
     assert len(paired(world)) == 4
     with pytest.raises(Refusal, match="4 户"):
         merge(world, one, two)
-    pairing.close(Pair.objects.filter(state=ACTIVE)[0], Pair.End.HOME, NOON)
+    pairing.close_pair(Pair.objects.filter(state=ACTIVE)[0], Pair.End.HOME, NOON)
     merge(world, one, two)
     assert Helper.objects.get(left_at=None).capacity == 3

@@ -8,7 +8,7 @@ from mulin.apps.care.actions import visits
 from mulin.apps.care.models import Pair
 from mulin.apps.care.queries import pairs
 from mulin.apps.timebank.actions import helping
-from mulin.apps.timebank.actions.accounts import holder_for
+from mulin.apps.timebank.actions.accounts import get_or_open_account_atomically
 from mulin.apps.timebank.models import Help
 from mulin.core.people.actions import move_person, record_departure, undo_departure
 from mulin.core.people.models import Person
@@ -45,8 +45,8 @@ def reload(*rows: Pair | Person | Help) -> None:
 def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) -> None:
     who = pair.person if side == "home" else pair.helper.person
     start = later(days=3)
-    visit = visits.plan(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
-    help_, asked = planned(world), helping.ask(
+    visit = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
+    help_, asked = planned(world), helping.request_or_offer_help(
         person=who, service="visit", words="", offers=False, by=world.worker, now=NOON
     )  # fmt: skip
     record_departure(person=who, by=world.worker, now=later(hours=1))
@@ -77,14 +77,14 @@ def test_a_pair_that_somebody_else_took_over_stays_ended(world: World, pair: Pai
 
 def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: World, pair: Pair) -> None:
     zhou, today = pair.person, NOON.date()
-    card = holder_for(zhou, by=world.worker, now=NOON)
-    assert pairs.counts(world.worker, today).far == 0
+    card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
+    assert pairs.count_managed_pairs(world.worker, today).far == 0
     move_person(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
     reload(pair, zhou)
     card.refresh_from_db()
     assert card.place_path == zhou.place_path == world.yx.path
-    assert [pairs.counts(viewer, today).far for viewer in (world.worker, world.stranger)] == [0, 1]
-    assert list(pairs.listed(world.stranger, pairs.FAR, today)) == [pair]
+    assert [pairs.count_managed_pairs(viewer, today).far for viewer in (world.worker, world.stranger)] == [0, 1]
+    assert list(pairs.select_pairs_for_list(world.stranger, pairs.FAR, today)) == [pair]
 
 
 def test_back_by_the_page(world: World) -> None:
@@ -112,7 +112,7 @@ def test_to_the_next_community_by_the_page(world: World, pair: Pair) -> None:
     here, there = signed_in("gh-worker", "worker", world.gh), signed_in("yx-worker", "worker", world.yx)
     zhou, chen = pair.person, pair.helper.person
     page = f"/desk/people/{zhou.uuid}/"
-    card = holder_for(zhou, by=world.worker, now=NOON)
+    card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
     assert there.get(page).status_code == 404
     assert here.post(f"{page}left/", {"on": "2026-03-01", "to": world.gh.pk}).status_code == 422
     answer = here.post(f"{page}left/", {"on": "2026-03-01", "to": world.yx.pk}, follow=True)

@@ -43,7 +43,7 @@ def world() -> World:
 
 
 def named(world: World, place: Place, name: str, role: str = "grid") -> actions.Contact:
-    return actions.name_contact(place=place, role=role, name=name, phone="000-1", by=world.worker, now=NOON)
+    return actions.appoint_contact(place=place, role=role, name=name, phone="000-1", by=world.worker, now=NOON)
 
 
 def test_the_nearest_of_each_role_is_there_for_a_door(world: World) -> None:
@@ -51,11 +51,11 @@ def test_the_nearest_of_each_role_is_there_for_a_door(world: World) -> None:
     named(world, world.gh, "网格老李")
     own = Place.objects.get(path="BG/GH/3/")
     named(world, own, "网格小王")
-    assert [one.name for one in near.nearest(world.wang.place_path)] == ["小桂", "网格小王"]
+    assert [one.name for one in near.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小王"]
     named(world, own, "网格小赵")
-    assert [one.name for one in near.nearest(world.wang.place_path)] == ["小桂", "网格小赵"]
+    assert [one.name for one in near.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小赵"]
     with pytest.raises(Http404):
-        actions.name_contact(place=world.gh, role="grid", name="x", phone="1", by=world.stranger, now=NOON)
+        actions.appoint_contact(place=world.gh, role="grid", name="x", phone="1", by=world.stranger, now=NOON)
 
 
 def test_a_resident_sees_the_names_of_her_own_community_first(world: World) -> None:
@@ -84,25 +84,27 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
     contact = named(world, world.gh, "小桂", "worker")
 
     def told(days: float) -> tuple[int | None, int | None]:
-        (found,) = near.measured([world.gh], later(days=days))
+        (found,) = near.compute_contact_coverage([world.gh], later(days=days))
         return found.named, found.prompt
 
     assert told(0) == (14, 0), "nobody has asked yet"
-    asked = actions.ask(contact=contact, person=world.wang, by=seen_by(world.wang), now=NOON)
-    assert actions.ask(contact=contact, person=world.wang, by=world.worker, now=later(hours=1)) == asked
+    asked = actions.create_contact_request(contact=contact, person=world.wang, by=seen_by(world.wang), now=NOON)
+    assert (
+        actions.create_contact_request(contact=contact, person=world.wang, by=world.worker, now=later(hours=1)) == asked
+    )
     assert told(0.5) == (14, 0)
-    actions.answered(asked=asked, by=world.worker, now=later(hours=20))
+    actions.mark_contact_request_answered(asked=asked, by=world.worker, now=later(hours=20))
     assert told(1) == (14, 14)
-    actions.ask(contact=contact, person=world.li, by=world.worker, now=later(days=1))
+    actions.create_contact_request(contact=contact, person=world.li, by=world.worker, now=later(days=1))
     assert told(1.5) == (14, 14), "there is still time"
     assert told(2.1) == (14, 0)
-    (other,) = near.measured([world.yx], NOON)
+    (other,) = near.compute_contact_coverage([world.yx], NOON)
     assert (other.named, other.prompt) == (0, 0)
 
 
 def test_few_doors_are_not_told(world: World) -> None:
     named(world, Place.objects.get(path="BG/GH/3/"), "小桂", "stair")
-    (found,) = near.measured([world.gh], NOON)
+    (found,) = near.compute_contact_coverage([world.gh], NOON)
     assert (found.doors, found.named) == (2, None)
 
 
@@ -110,13 +112,13 @@ def test_a_contact_is_asked_only_by_her_own_doors(world: World) -> None:
     contact = named(world, world.gh, "小桂")
     stranger = Person.objects.get(pk=person(world, "远方客", community="YX").pk)
     with pytest.raises(Refusal):
-        actions.ask(contact=contact, person=stranger, by=seen_by(stranger), now=NOON)
+        actions.create_contact_request(contact=contact, person=stranger, by=seen_by(stranger), now=NOON)
 
 
 def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: World) -> None:
     needs(world.wang, world.worker, expires_on=NOON.date() + timedelta(days=360))
     helps(world.li, world.worker)
-    notices.said(paired(world)[0], world.worker, NOON)
+    notices.record_told_in_person(paired(world)[0], world.worker, NOON)
     elsewhere = signed_in("yx-worker", "worker", world.yx)
     signed_in("office-1", "office", world.street)
     sent = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
@@ -130,17 +132,17 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     assert set(seen) == {(world.wang.uuid, "care"), (world.li.uuid, "phone")}
     row = Emergency.objects.get()
     assert (
-        entry_text.tell(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
+        entry_text.describe_care_entry(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
         == "紧急查看了一户的资料：敲门、打电话都没有人应"
     )
     with pytest.raises(Http404):
-        emergency.look_at(emergency=row, by=world.worker, now=timezone.now())
-    assert near.to_look_at(world.clerk).get() == row
+        emergency.review_emergency_access(emergency=row, by=world.worker, now=timezone.now())
+    assert near.select_emergencies_to_review(world.clerk).get() == row
     (line,) = notifications.build_recipient_rows(list(notifications.list_waiting_recipients(world.clerk)))
     assert "紧急查看了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
-    emergency.look_at(emergency=row, by=world.clerk, now=timezone.now())
-    assert not near.to_look_at(world.clerk).exists()
+    emergency.review_emergency_access(emergency=row, by=world.clerk, now=timezone.now())
+    assert not near.select_emergencies_to_review(world.clerk).exists()
     assert not notifications.list_waiting_recipients(world.clerk).exists(), "nobody has to ring her any more"
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
     assert elsewhere.get(opened.url).status_code == 404
@@ -148,10 +150,10 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
 
 
 def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
-    row = emergency.break_glass(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
-    assert not near.to_look_at(world.clerk).exists()
+    row = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
+    assert not near.select_emergencies_to_review(world.clerk).exists()
     with pytest.raises(Refusal):
-        emergency.look_at(emergency=row, by=world.clerk, now=NOON)
+        emergency.review_emergency_access(emergency=row, by=world.clerk, now=NOON)
 
 
 def photo() -> bytes:
@@ -192,11 +194,11 @@ def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
 ) -> None:
     facts = {"place": world.gh, "role": "worker", "name": "小桂", "phone": "000-1", "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="本人同意"):
-        actions.name_contact(**facts, photo=photo())
+        actions.appoint_contact(**facts, photo=photo())
     with pytest.raises(Refusal):
-        actions.name_contact(**facts, photo=b"%PDF-1 %%EOF", agreed=True)
+        actions.appoint_contact(**facts, photo=b"%PDF-1 %%EOF", agreed=True)
     assert not Contact.objects.exists()
-    row = actions.name_contact(**facts, photo=photo(), agreed=True)
+    row = actions.appoint_contact(**facts, photo=photo(), agreed=True)
     assert row.photo
     file = attachments.get_media_folder() / row.photo.path
     client = Client()

@@ -10,7 +10,7 @@ from django.test import Client
 
 from mulin.apps.care.actions import follow_ups, outcomes
 from mulin.apps.care.models import FollowUp, Pair, Visit
-from mulin.apps.care.queries.due import overdue
+from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login, Look
 from mulin.core.gate import SYSTEM
@@ -65,7 +65,7 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     assert "先不用去" in by_card(world.li).get("/help/").text
     assert "暂停走访" in desk.get(f"/desk/people/{world.wang.uuid}/").text
     needs(world.wang, world.worker)  # a new assessment does not end the pause
-    assert not overdue(Pair.objects.all(), date(2026, 4, 1)).exists()
+    assert not filter_overdue_pairs(Pair.objects.all(), date(2026, 4, 1)).exists()
     with pytest.raises(Refusal, match="暂停"):
         arranged(pair, world.worker, 6)
     assert [len(tasks(world.worker, "care.paused", later(days=days))) for days in (7, 8)] == [0, 1]
@@ -98,7 +98,9 @@ def test_a_death_that_a_colleague_registered_keeps_its_day(world: World, desk: C
 @pytest.mark.parametrize("result", ["missing", "escalated", "hospital", "died"])
 def test_no_outcome_is_recorded_without_what_follows(world: World, result: str) -> None:
     with pytest.raises(Refusal, match="处理结果"):
-        follow_ups.finish(row=FollowUp.objects.get(), result=result, by=world.worker, now=later(days=2))
+        follow_ups.record_follow_up_result(
+            row=FollowUp.objects.get(), result=result, by=world.worker, now=later(days=2)
+        )
 
 
 def test_opening_her_record_logs_one_look_at_her_care_each_time(world: World, pair: Pair) -> None:

@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.care.models import Pair
-from mulin.apps.care.queries.mine import door_code
+from mulin.apps.care.queries.mine import derive_door_code
 from mulin.core.access.models import Look
 from tests.apps.care.town import by_card, helps, needs, paired
 from tests.browsers import signed_in
@@ -65,7 +65,7 @@ def test_a_former_helper_sees_nothing_the_same_second(world: World, trained_unti
     needs(world.wang, world.worker)
     helps(world.li, world.worker, trained_until=trained_until)
     (pair,) = paired(world)
-    helper, code = by_card(world.li), reverse("care:here", args=[door_code(world.wang)])
+    helper, code = by_card(world.li), reverse("care:here", args=[derive_door_code(world.wang)])
     assert "王桂芳" in text(helper, code)
     desk = signed_in("gh-worker", "worker", world.gh)
     left = desk.post(reverse("care:leave", args=[world.li.uuid]))

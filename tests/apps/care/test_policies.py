@@ -34,7 +34,7 @@ from tests.access.town import HOUR, LONG_AGO, NOW, TODAY
         nobody helps                STAFF
         any other                   NOBODY
     """,
-    alone=pairs.alone,
+    alone=pairs.select_unpaired_assessments,
 )
 def test_assessment(town):
     def assess(role, **more):
@@ -97,11 +97,11 @@ def test_helper(town):
         ended, helper left  resident moved_away
         any other           NOBODY
     """,
-    arranged=pairs.arranged,
-    whom_i_help=mine.whom_i_help,
-    at_door=lambda viewer, pair: mine.at_door(viewer, mine.door_code(pair.person)) == pair,
-    my_helpers=lambda viewer: mine.my_pairs(viewer, NOW)["helpers"] if viewer.person else [],
-    my_ended_pairs=lambda viewer: mine.my_pairs(viewer, NOW)["ended"] if viewer.person else [],
+    arranged=pairs.select_managed_pairs,
+    whom_i_help=mine.list_own_helping_pairs,
+    at_door=lambda viewer, pair: mine.find_pair_by_door_code(viewer, mine.derive_door_code(pair.person)) == pair,
+    my_helpers=lambda viewer: mine.group_own_pairs(viewer, NOW)["helpers"] if viewer.person else [],
+    my_ended_pairs=lambda viewer: mine.group_own_pairs(viewer, NOW)["ended"] if viewer.person else [],
 )
 def test_pair(town):
     return {
@@ -114,7 +114,7 @@ def test_pair(town):
 
 
 def my_visits(part):
-    return lambda viewer: mine.my_visits(viewer, NOW)[part] if viewer.person else []
+    return lambda viewer: mine.group_own_visits(viewer, NOW)[part] if viewer.person else []
 
 
 @access_table(
@@ -153,10 +153,10 @@ def my_visits(part):
         planned there               OTHER_STAFF office
         any other                   NOBODY
     """,
-    to_confirm=pairs.to_confirm,
+    to_confirm=pairs.select_visits_to_confirm,
     made_by_me=my_visits("made"),
     mine_to_confirm=my_visits("to_confirm"),
-    agreed=lambda viewer: week.agreed(viewer, NOW),
+    agreed=lambda viewer: week.select_upcoming_visits(viewer, NOW),
 )
 def test_visit(town):
     def plan(pair, start=NOW + HOUR, **more):
@@ -232,7 +232,7 @@ def test_contact(town):
         open        resident STAFF
         answered    NOBODY
     """,
-    open_asks=near.open_asks,
+    open_asks=near.select_open_contact_requests,
 )
 def test_request_to_a_contact(town):
     return {
@@ -254,8 +254,8 @@ def test_request_to_a_contact(town):
         reviewed                NOBODY
         any other               secretary office
     """,
-    opened=near.opened,
-    to_look_at=near.to_look_at,
+    opened=near.select_emergency_accesses,
+    to_look_at=near.select_emergencies_to_review,
 )
 def test_emergency(town):
     def open_door(by, until, **more):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.care import distances
-from mulin.apps.care.actions.needing import Needed, Offer, check_needed, check_offer
-from mulin.apps.care.rules.due import first_due, next_due
-from mulin.apps.care.rules.room import Start, can_begin
+from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer, validate_assessment, validate_helper_offer
+from mulin.apps.care.rules.due import compute_first_visit_due, compute_next_visit_due
+from mulin.apps.care.rules.room import ReadyPair, list_pairs_within_capacity
 from mulin.core.people.models import Person
 from mulin.core.records.definitions import MonthRange
 from tests.figures import day, refusal_of
@@ -17,36 +17,41 @@ TODAY = day("2026-03-02")
 
 def test_the_first_visit_is_due_by_the_rhythm_and_within_a_week() -> None:
     due = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-09", 30: "2026-03-09"}
-    assert {every: str(first_due(TODAY, every)) for every in due} == due
+    assert {every: str(compute_first_visit_due(TODAY, every)) for every in due} == due
 
 
 def test_the_next_visit_is_due_by_the_rhythm_or_tomorrow_if_nobody_was_met() -> None:
     due = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-16", 30: "2026-04-01"}
-    assert {every: str(next_due(TODAY, every, "well")) for every in due} == due
-    assert next_due(TODAY, 30, "nobody") == day("2026-03-03")
+    assert {every: str(compute_next_visit_due(TODAY, every, "well")) for every in due} == due
+    assert compute_next_visit_due(TODAY, 30, "nobody") == day("2026-03-03")
 
 
 def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
-    ready = [Start(1, helper=7), Start(2, helper=7), Start(3, helper=7)]
-    assert [can_begin(ready, {7: {10}}, {7: most}) for most in (1, 2, 3)] == [[], ready[:1], ready[:2]]
-    assert can_begin(ready, {}, {7: 3}) == ready
+    ready = [ReadyPair(1, helper=7), ReadyPair(2, helper=7), ReadyPair(3, helper=7)]
+    assert [list_pairs_within_capacity(ready, {7: {10}}, {7: most}) for most in (1, 2, 3)] == [[], ready[:1], ready[:2]]
+    assert list_pairs_within_capacity(ready, {}, {7: 3}) == ready
 
 
 def test_a_place_is_free_only_if_the_pair_that_frees_it_can_begin() -> None:
-    moves, follows = Start(1, helper=8, ends=frozenset({10})), Start(2, helper=7)
-    assert can_begin([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 2}) == [moves, follows]
-    assert can_begin([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 1}) == []
+    moves, follows = ReadyPair(1, helper=8, ends=frozenset({10})), ReadyPair(2, helper=7)
+    assert list_pairs_within_capacity([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 2}) == [moves, follows]
+    assert list_pairs_within_capacity([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 1}) == []
 
 
 def test_an_assessment_holds_from_tomorrow_for_at_most_366_days() -> None:
     days = ("2026-03-02", "2026-03-03", "2027-03-03", "2027-03-04")
-    refused = [bool(refusal_of(check_needed, Person(), Needed(["company"], 2, 7, day(on)), TODAY)) for on in days]
+    refused = [
+        bool(refusal_of(validate_assessment, Person(), AssessmentInput(["company"], 2, 7, day(on)), TODAY))
+        for on in days
+    ]
     assert refused == [True, False, False, True]
 
 
 def test_a_helper_takes_one_to_three_households_while_her_training_holds() -> None:
-    assert [n for n in range(5) if not refusal_of(check_offer, Person(), Offer("party", TODAY, n), TODAY)] == [1, 2, 3]
-    assert "要先培训过" in refusal_of(check_offer, Person(), Offer("party", day("2026-03-01")), TODAY)
+    assert [
+        n for n in range(5) if not refusal_of(validate_helper_offer, Person(), HelperOffer("party", TODAY, n), TODAY)
+    ] == [1, 2, 3]
+    assert "要先培训过" in refusal_of(validate_helper_offer, Person(), HelperOffer("party", day("2026-03-01")), TODAY)
 
 
 @pytest.mark.parametrize(
@@ -62,4 +67,4 @@ def test_a_helper_takes_one_to_three_households_while_her_training_holds() -> No
 )
 def test_a_month_is_visited_in_time_if_no_due_day_passes_in_it(visited: list[str], *, in_time: bool) -> None:
     march = MonthRange(day("2026-03-01"), day("2026-03-31"))
-    assert distances._in_time(TODAY, 14, map(day, visited), march) is in_time
+    assert distances._were_visits_on_time(TODAY, 14, map(day, visited), march) is in_time

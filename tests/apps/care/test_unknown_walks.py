@@ -55,7 +55,7 @@ def count_walks() -> list[tuple[int | None, bool]]:
 def test_a_guess_is_neither_printed_nor_called_proven(world: World, mapped: bool) -> None:  # noqa: FBT001
     if mapped:
         town.build(world.gh)  # building 5 stays without a point
-    page = show(world, pairing.propose(path="BG/GH/", by=world.worker, now=NOON))
+    page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert ("走 5 分钟" in page, "证明过" in page) == (False, False)
     assert ("步行时间未知" in page, "社工标上楼栋" in page) == (True, True)
     assert json.loads(Entry.objects.get(verb="pairs_proposed").payload)["proven"] is False
@@ -63,7 +63,7 @@ def test_a_guess_is_neither_printed_nor_called_proven(world: World, mapped: bool
 
 def test_a_measured_walk_is_both(world: World) -> None:
     put_on_the_map(world)
-    page = show(world, pairing.propose(path="BG/GH/", by=world.worker, now=NOON))
+    page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert ("走 7 分钟" in page, "证明过" in page, "步行时间未知" in page) == (True, True, False)
 
 
@@ -79,7 +79,7 @@ def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
     run = Run.objects.get()
     Run.objects.update(found=run.found.replace(', "guessed": true', ""))
     Pair.objects.update(walk_guessed=False)
-    assert not pairing.proposal(Run.objects.get()).guessed
+    assert not pairing.load_proposal(Run.objects.get()).guessed
     migration = import_module("mulin.apps.care.migrations.0012_guessed_walks")
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))
     assert (Run.objects.get().found, Pair.objects.get().walk_guessed) == (run.found, True)

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from mulin.apps.care.actions import visits
-from mulin.apps.care.actions.wrong_person import move_visit
+from mulin.apps.care.actions.wrong_person import reassign_visit
 from mulin.apps.care.models import Pair, Visit
 from mulin.apps.timebank.actions import (
     accounts,
@@ -29,28 +29,28 @@ NOW = later(days=2)
 
 @pytest.fixture
 def visit(world: World, pair: Pair) -> Visit:
-    return visits.confirm(visit=visited(pair, world.worker), happened=True, by=world.callback, now=NOW)
+    return visits.confirm_or_deny_visit(visit=visited(pair, world.worker), happened=True, by=world.callback, now=NOW)
 
 
 def saved(who: Person) -> int:
-    return accounts.balance(Holder.objects.get(person=who).account)
+    return accounts.get_account_balance(Holder.objects.get(person=who).account)
 
 
 def test_who_arranged_a_visit_does_not_approve_its_hours(world: World, visit: Visit) -> None:
     with pytest.raises(Refusal, match="安排"):
-        claims.approve(row=Help.objects.get(uuid=visit.uuid), by=world.worker, now=NOW)
+        claims.approve_help(row=Help.objects.get(uuid=visit.uuid), by=world.worker, now=NOW)
 
 
 @pytest.mark.parametrize("what", ["visit", "help"])
 def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World, visit: Visit, what: str) -> None:
-    hours = claims.approve(row=Help.objects.get(), by=world.colleague, now=NOW)
+    hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
     right = person(world, "王桂英")
 
     def move() -> None:
         if what == "visit":
-            move_visit(visit=visit, helper=world.li, person=right, by=world.worker, now=NOW)
+            reassign_visit(visit=visit, helper=world.li, person=right, by=world.worker, now=NOW)
         else:
-            correcting.correct_people(row=hours, helper=world.li, served=right, by=world.worker, now=NOW)
+            correcting.correct_help_people(row=hours, helper=world.li, served=right, by=world.worker, now=NOW)
 
     with pytest.raises(Refusal, match="先问过本人"):
         move()
@@ -59,17 +59,17 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
     assert noted() == [{"what": what, "was": str(world.wang.uuid), "now": str(right.uuid)}]
     assert Pair.objects.get(person=world.wang).next_due < date(2026, 3, 10), "she has not been visited after all"
     assert saved(world.li) == 0
-    visits.confirm(visit=visit, happened=True, by=seen_by(right), now=NOW)
-    assert claims.approve(row=hours, by=world.colleague, now=later(days=60)).served == right
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=seen_by(right), now=NOW)
+    assert claims.approve_help(row=hours, by=world.colleague, now=later(days=60)).served == right
     assert saved(world.li) == 60
     assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize(("counts", "state", "minutes"), [(False, "denied", 0), (True, "confirmed", 60)])
 def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: bool, state: str, minutes: int) -> None:
-    hours = claims.approve(row=Help.objects.get(), by=world.colleague, now=NOW)
-    visits.confirm(visit=visit, happened=False, by=seen_by(world.wang), now=NOW)
+    hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=NOW)
     assert tasks(world.clerk, "hours.objection")
-    objecting.answer(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
+    objecting.answer_help_objection(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
     assert (Visit.objects.get().state, saved(world.li)) == (state, minutes)
     assert not list(checks.run_integrity_checks())

@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from django.test import Client
 
 from mulin.apps.care.actions import pairing, visits
-from mulin.apps.care.actions.needing import Needed, Offer, assess, enlist
+from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer, enlist_helper, record_assessment
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.core.access import actions as access
 from mulin.core.gate import SYSTEM, Viewer
@@ -50,21 +50,21 @@ def person(world: World, name: str, building: str = "3", community: str = "GH") 
 def needs(who: Person, by: Viewer, *, risk: int = 2, **more: object) -> None:
     """She needs somebody to talk to."""
     facts = {"needs": ["company"], "risk": risk, "every": 7, "expires_on": date(2026, 8, 1), **more}
-    assess(person=who, said=Needed(**facts), wording=YES, by=by, now=NOON)  # type: ignore[arg-type]
+    record_assessment(person=who, said=AssessmentInput(**facts), wording=YES, by=by, now=NOON)  # type: ignore[arg-type]
 
 
 def helps(who: Person, by: Viewer, **more: object) -> Helper:
     """She helps one household."""
     facts = {"kind": "party", "trained_until": date(2099, 12, 31), "skills": ["company"], **more}
-    return enlist(person=who, said=Offer(**facts), by=by, now=NOON)  # type: ignore[arg-type]
+    return enlist_helper(person=who, said=HelperOffer(**facts), by=by, now=NOON)  # type: ignore[arg-type]
 
 
 def paired(world: World, *, path: str = "BG/GH/") -> list[Pair]:
     """Everybody the proposal finds somebody for, all of them willing."""
-    run = pairing.propose(path=path, by=world.worker, now=NOON)
-    for pair in pairing.adopt(run=run, by=world.worker, now=NOON):
+    run = pairing.create_pairing_run(path=path, by=world.worker, now=NOON)
+    for pair in pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON):
         for side in (pairing.HELPER, pairing.HOME):
-            pairing.answer(pair=pair, side=side, yes=True, by=world.worker, now=NOON)
+            pairing.answer_proposed_pair(pair=pair, side=side, yes=True, by=world.worker, now=NOON)
     return list(Pair.objects.filter(state=Pair.State.ACTIVE).order_by("pk"))
 
 
@@ -82,14 +82,14 @@ def seen_by(who: Person) -> Viewer:
 
 def arranged(pair: Pair, by: Viewer, days: int = 1) -> Visit:
     """An hour's visit, so many days from now."""
-    return visits.plan(pair=pair, starts_at=later(days=days), minutes=60, service="company", by=by, now=NOON)
+    return visits.plan_visit(pair=pair, starts_at=later(days=days), minutes=60, service="company", by=by, now=NOON)
 
 
 def visited(pair: Pair, by: Viewer, outcome: str = "well", days: int = 1) -> Visit:
     """Arranged by a worker; the helper scanned in and out."""
     row, helper = arranged(pair, by, days), seen_by(pair.helper.person)
-    visits.begin(visit=row, how="code", by=helper, now=row.starts_at)
-    return visits.end(visit=row, outcome=outcome, by=helper, now=row.starts_at + timedelta(hours=1))
+    visits.begin_visit(visit=row, how="code", by=helper, now=row.starts_at)
+    return visits.end_visit(visit=row, outcome=outcome, by=helper, now=row.starts_at + timedelta(hours=1))
 
 
 def news(who: Person) -> str:

@@ -37,26 +37,26 @@ class Cooperative:
 
     def asset(self, kind: str = "shop", area: int = 50_00) -> Asset:
         row = Asset(name=f"资产{next(self._numbers)}", kind=kind, area=area)
-        assets.list_assets(books=self.books, rows=[row], **at(OPENED))
+        assets.save_assets(books=self.books, rows=[row], **at(OPENED))
         return row
 
     def lease(self, first="2026-01-01", last="2026-12-31", *, of=None, on=OPENED, **terms: Any) -> Contract:
         """Signed before the books began, at 3,000 yuan a quarter, unless `terms` say otherwise."""
         usual = {"tenant": "荷香商店", "yearly": 12_000_00, "months": 3, "ground": "before", "signed_on": iso(OPENED)}
         row = Contract(starts_on=iso(first), ends_on=iso(last), **usual | terms)
-        contracts.write(books=self.books, contracts=[(row, of or [self.asset()])], **at(on))
+        contracts.create_contracts(books=self.books, contracts=[(row, of or [self.asset()])], **at(on))
         return row
 
     def draft(self, first: str, last: str, **more: Any) -> Contract:
         return self.lease(first, last, ground="resolution", signed_on=None, **more)
 
     def pay(self, row: Contract, due: str, fen: int, on: str = "2026-01-15") -> None:
-        contracts.pay(contract=row, due=iso(due), fen=fen, on=iso(on), **at(on))
+        contracts.record_rent_payment(contract=row, due=iso(due), fen=fen, on=iso(on), **at(on))
         row.refresh_from_db()
 
     def record(self, kind: str, fen: int, day: str) -> str:
         """Write a line of money; gives its uuid."""
-        books.record(
+        books.record_income_and_spending(
             books=self.books, sums=[money.MoneyLineInput(kind, fen, iso(day), KINDS[kind].incoming)], **at(day)
         )
         return str(self.books.thread.money.latest("pk").uuid)
@@ -64,13 +64,13 @@ class Cooperative:
     def member(self, name: str, shares: int = 100, since: str = OPENED, born: int | None = 1960) -> Stake:
         person = add_person(name=name, place=self.place, birth_year=born, **at(OPENED))
         row = Stake(person=person, name=name, shares=shares, starts_on=iso(since), why="股改")
-        members.admit(books=self.books, rows=[row], **at(OPENED))
+        members.admit_members(books=self.books, rows=[row], **at(OPENED))
         return row
 
     def statement(self, first: str, last: str, on: str) -> Statement:
-        return statements.of_account(books=self.books, first=iso(first), last=iso(last), **at(on))
+        return statements.create_account_statement(books=self.books, first=iso(first), last=iso(last), **at(on))
 
     def post(self, row: Statement, day: str, on: str = "") -> Statement:
-        statements.post(statement=row, on=iso(day), where="公开栏", photo=PAPER, **at(on or day))
+        statements.record_statement_posting(statement=row, on=iso(day), where="公开栏", photo=PAPER, **at(on or day))
         self.books.refresh_from_db()
         return row

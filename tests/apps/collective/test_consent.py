@@ -29,7 +29,9 @@ pytestmark = pytest.mark.usefixtures("_verified")
 
 
 def plan(village, title="年度分配", **more):
-    return payouts.plan(books=village.books, title=title, fen=9000_00, pay_on=day(), **more, **acting(160))
+    return payouts.create_payout_plan(
+        books=village.books, title=title, fen=9000_00, pay_on=day(), **more, **acting(160)
+    )
 
 
 def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
@@ -44,7 +46,7 @@ def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
 
 def test_a_motion_with_another_rent_allows_no_lease(village):
     row = village.write("Z02", ago=160, rise_fen=500_00)
-    own = motions.word_motion(row)
+    own = motions.format_draft_motion(row)
     assert "首年租金12000元，每季度交，每1年涨500元" in own.replace(",", "")
     village.decide(row, text=own.replace("500元", "900元"))
     with pytest.raises(Refusal, match="生效决议"):
@@ -58,15 +60,15 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
         meetings.sign_in_attendee(listed=line.uuid, **how)
     meetings.open_meeting_sitting(**how)
     room = keeper.get(f"/desk/meetings/{how['number']}/room/").text
-    assert html.unescape(re.search(r'id="moves"[^>]*>(.*?)<', room)[1]) == motions.word_motion(row)
+    assert html.unescape(re.search(r'id="moves"[^>]*>(.*?)<', room)[1]) == motions.format_draft_motion(row)
 
 
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
     gain, land = plan(village, "宅基地租金量化分配"), plan(village, source="compensation")
     with pytest.raises(Refusal, match="请选一种会"):
-        deciding.propose(row=land, procedure="member_delegates", **acting())
+        deciding.propose_to_meeting(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
-        meeting = deciding.propose(row=row, procedure="member_assembly", **acting())
+        meeting = deciding.propose_to_meeting(row=row, procedure="member_assembly", **acting())
     assert [one.subject for one in sittings.load_meeting_state(meeting).items.values()] == [
         "collective",
         "members_only",
@@ -78,7 +80,7 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     number = village.decide(row, text="今年不分红")
     with books_transaction(row.books, row, **acting()) as held:  # as that release wrote it
         row.resolution, row.decided_on, row.in_force_on = number, day(140), day(120)
-        payouts.share(held, row)
+        payouts.allocate_portions(held, row)
         held.save_with_entry(row, "allowed", resolution=number)
     assert verify() == 0
     assert f"· {row.thread.number}:凭决议 {number}（“今年不分红”）" in capsys.readouterr().out

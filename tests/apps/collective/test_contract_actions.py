@@ -19,7 +19,7 @@ def unsaved(first, last, yearly=12_000_00, months=3):
 
 
 def owed(row, day):
-    return queries.owed(row, queries.paid(row), iso(day))
+    return queries.compute_rent_owed(row, queries.get_rent_paid(row), iso(day))
 
 
 @pytest.mark.parametrize(
@@ -35,7 +35,9 @@ def owed(row, day):
 )
 def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, paid_through, expected):
     row = unsaved("2025-01-01", "2027-12-31", months=months)
-    assert contracts.counted_from(row, paid_through and iso(paid_through), iso("2026-08-20")) == iso(expected)
+    assert contracts.compute_rent_tracking_start(row, paid_through and iso(paid_through), iso("2026-08-20")) == iso(
+        expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -49,7 +51,9 @@ def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, pai
 )
 def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(months, paid_through, offered):
     with pytest.raises(Refusal, match=offered):
-        contracts.counted_from(unsaved("2025-01-01", "2027-12-31", months=months), iso(paid_through), iso("2026-08-20"))
+        contracts.compute_rent_tracking_start(
+            unsaved("2025-01-01", "2027-12-31", months=months), iso(paid_through), iso("2026-08-20")
+        )
 
 
 @pytest.mark.parametrize(
@@ -63,7 +67,7 @@ def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(month
 )
 def test_a_contract_is_small_by_its_whole_rent_and_its_term(last, yearly, small_fen, small):
     rule = LocalRule(small_fen=small_fen, small_years=2)
-    assert contracts.is_small(unsaved("2026-01-01", last, yearly), rule) is small
+    assert contracts.is_small_contract(unsaved("2026-01-01", last, yearly), rule) is small
 
 
 def test_the_limits_of_a_term(coop):
@@ -116,7 +120,7 @@ def test_a_lease_has_the_area_of_all_its_assets_only_if_each_has_one(coop):
 
 
 def sign(row, signed_on, starts_on, **minutes):
-    contracts.sign(
+    contracts.sign_contract(
         contract=row, signed_on=iso(signed_on), starts_on=iso(starts_on), paper=PAPER, **minutes, **at("2026-03-20")
     )
 
@@ -139,7 +143,7 @@ def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
 
 
 def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
-    books.set_rule(starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED))
+    books.create_local_rule(starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED))
     row = coop.draft("2026-03-20", "2027-03-19")
     for signed_on, minutes_on, why in (
         ("2026-03-20", "2026-03-21", "哪天开的会"),
@@ -181,12 +185,15 @@ def test_payments_written_together_count_against_each_other(coop):
 
     def pay(*sums):
         payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
-        contracts.pay_all(books=coop.books, payments=payments, **at(OPENED))
+        contracts.record_rent_payments(books=coop.books, payments=payments, **at(OPENED))
 
     with pytest.raises(Refusal, match="已经交清了"):
         pay((row, 1000_00), (row, 2000_00), (row, 1))
     pay((row, 1000_00), (other, 500_00), (row, 2000_00))
-    assert queries.paid_by_thread(coop.books) == {row.thread_id: {due: 3000_00}, other.thread_id: {due: 500_00}}
+    assert queries.get_rent_paid_by_thread(coop.books) == {
+        row.thread_id: {due: 3000_00},
+        other.thread_id: {due: 500_00},
+    }
     assert [str(one.next_due) for one in Contract.objects.order_by("pk")] == ["2026-04-01", "2026-01-01"]
 
 
@@ -194,7 +201,9 @@ def test_cancelled_rent_is_owed_again(coop):
     row = coop.lease(months=12)
     coop.pay(row, "2026-01-01", 12_000_00)
     assert (row.next_due, owed(row, "2027-06-01")) == (None, 0)
-    contracts.counter(contract=row, line=str(row.thread.money.get().uuid), why="记错了", **at("2026-02-01"))
+    contracts.reverse_rent_payment(
+        contract=row, line=str(row.thread.money.get().uuid), why="记错了", **at("2026-02-01")
+    )
     row.refresh_from_db()
     assert (row.next_due, owed(row, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
 
@@ -206,7 +215,7 @@ def test_only_rent_that_is_followed_here_is_owed(coop):
 
 
 def end(row, last, today):
-    contracts.end(contract=row, on=iso(last), why="退租", **at(today))
+    contracts.terminate_contract(contract=row, on=iso(last), why="退租", **at(today))
 
 
 def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
@@ -237,15 +246,15 @@ def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
     row = coop.lease()
     coop.pay(row, "2026-04-01", 3000_00)
     end(row, "2026-04-13", "2026-04-13")
-    (shown,) = board.leases(coop.books, iso("2026-08-01"))
+    (shown,) = board.list_board_leases(coop.books, iso("2026-08-01"))
     assert (shown["owed"], shown["paid"]) == (3000_00, 3000_00)
 
 
 def test_a_keeper_drops_her_own_lease_only_in_the_week_after_listing_it(coop, world):
     row, hers = coop.lease(), {"by": replace(world.clerk, name="荷香商店")}
     with pytest.raises(Refusal, match="别人来记"):
-        contracts.drop(contract=row, why="录错了", **at("2026-01-18") | hers)
-    contracts.drop(contract=row, why="录错了", **at("2026-01-17") | hers)
+        contracts.void_contract(contract=row, why="录错了", **at("2026-01-18") | hers)
+    contracts.void_contract(contract=row, why="录错了", **at("2026-01-17") | hers)
     assert (row.state, row.next_due) == ("dropped", None)
 
 
@@ -253,7 +262,7 @@ def test_a_lease_with_one_fen_of_rent_on_it_cannot_be_dropped(coop):
     row = coop.lease()
     coop.pay(row, "2026-01-01", 1)
     with pytest.raises(Refusal, match="不能作废"):
-        contracts.drop(contract=row, why="录错了", **at("2026-01-15"))
+        contracts.void_contract(contract=row, why="录错了", **at("2026-01-15"))
 
 
 def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
@@ -261,8 +270,8 @@ def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
     coop.lease(of=[shop], last="2026-06-30")
     gone = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
     with pytest.raises(Refusal, match="没有到期"):
-        assets.answer(**gone, **at("2026-06-30"))
-    assets.answer(**gone, **at("2026-07-01"))
+        assets.set_asset_state(**gone, **at("2026-06-30"))
+    assets.set_asset_state(**gone, **at("2026-07-01"))
     with pytest.raises(Refusal, match="已经处置"):
         coop.draft("2026-08-01", "2027-07-31", of=[shop])
 
@@ -270,6 +279,8 @@ def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
 def test_a_form_sent_twice_writes_its_money_once(coop):
     row, day = coop.lease(), iso(OPENED)
     for _press in range(2):
-        contracts.pay(contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED))
-        books.record(books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **at(OPENED))
-    assert board.account(coop.books, day, day)["closing"] == 970_00
+        contracts.record_rent_payment(contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED))
+        books.record_income_and_spending(
+            books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **at(OPENED)
+        )
+    assert board.compute_account_summary(coop.books, day, day)["closing"] == 970_00

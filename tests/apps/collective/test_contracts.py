@@ -54,7 +54,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     paid = {"do": "rent", "key": "r", "due": rent.add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
     assert keeper.post(here, paid).status_code == 302
     assert "已经交清了" in keeper.post(here, paid | {"key": "again"}).text
-    period = rent.period(day(), 3)[0]
+    period = rent.get_accounting_period(day(), 3)[0]
     wall = keeper.post(desk, {"do": "account", "period": period}).url
     hung = {"do": "post", "key": "p", "on": day(), "where": "公开栏", "photo": file(photo(), "a.jpg")}
     assert keeper.post(wall, hung).status_code == 302
@@ -64,7 +64,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     for shown in (
         Client().get(wall).text,
         page(village.books, at="collective"),
-        repr(paper.account(statement, day(), "")),
+        repr(paper.build_account_notice(statement, day(), "")),
     ):
         for answer in (
             "插秧机",
@@ -86,7 +86,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
 
 @verified
 def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, keeper):
-    limit = rent.public_by(day())
+    limit = rent.get_public_arrears_cutoff(day())
     first = [rent.add_months(limit, -12), rent.add_months(day(5), -12)]
     old, fresh = (
         village.earlier(f"Z0{2 + n}", starts_on=on, months=12, counts_from=day(60)) for n, on in enumerate(first)
@@ -95,12 +95,14 @@ def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, ke
     assert "欠" not in page(fresh)
     assert "欠 12,000.00" in page(fresh, keeper)
     due = {"contract": old, "due": old.next_due, "on": day(), **acting()}
-    contracts.pay(fen=5000_00, **due)
+    contracts.record_rent_payment(fen=5000_00, **due)
     with pytest.raises(Refusal, match=r"只差 7,000\.00"):
-        contracts.pay(fen=7000_01, **due)
+        contracts.record_rent_payment(fen=7000_01, **due)
     with pytest.raises(Refusal, match="别人来记"):
-        contracts.pay(fen=1, **due | {"by": replace(viewer("secretary", village.place), name="荷香商店")})
-    contracts.counter(contract=old, line=str(old.thread.money.get().uuid), why="记错了", **acting())
+        contracts.record_rent_payment(
+            fen=1, **due | {"by": replace(viewer("secretary", village.place), name="荷香商店")}
+        )
+    contracts.reverse_rent_payment(contract=old, line=str(old.thread.money.get().uuid), why="记错了", **acting())
     assert "欠 12,000.00" in page(old)
     assert "rent" in tasks(village)
 
@@ -135,7 +137,7 @@ def test_a_board_member_rents_only_after_standing_aside(village):
     resolution = village.decide(row)
     with pytest.raises(Refusal, match="回避"):
         sign(row)
-    floor.revoke(number=resolution, reason="没有回避", **acting())
+    floor.revoke_resolution(number=resolution, reason="没有回避", **acting())
     with pytest.raises(Refusal, match="生效决议"):
         sign(row)
     village.decide(row, aside="荷大")
@@ -147,7 +149,7 @@ def test_another_bodys_resolution_allows_nothing(village):
     row = village.write("Z02", ago=160)
     sitting = Sitting(village.place, "village_assembly", "resident", 3, acting(140)["now"], about=row.thread.number)
     meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
-    village.resolve(sitting.how, sitting.open().seats, motions.word_motion(row))
+    village.resolve(sitting.how, sitting.open().seats, motions.format_draft_motion(row))
     with pytest.raises(Refusal, match="生效决议"):
         sign(row)
 
@@ -159,7 +161,7 @@ def test_below_the_local_threshold_the_minutes_do(village):
         for code, fen, years in (("Z02", 5000_00, 1), ("Z03", 5000_01, 1), ("Z04", 1_00, 2))
     )
     minutes = {"minutes": "第 7 页", "minutes_on": day(115)}
-    books.set_rule(starts_on=day(), small_fen=5000_00, source="县里的办法", **acting())
+    books.create_local_rule(starts_on=day(), small_fen=5000_00, source="县里的办法", **acting())
     for row, more in ((large, minutes), (long, minutes), (small, minutes | acting(1)), (small, {})):
         with pytest.raises(Refusal):
             sign(row, **more)
@@ -171,7 +173,7 @@ def test_below_the_local_threshold_the_minutes_do(village):
 def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
     soon, _later = (village.earlier(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91)))
     for _tick in range(2):
-        deciding.propose_ending(now=timezone.now())
+        deciding.propose_expiring_contracts(now=timezone.now())
     assert [(item.about, item.meeting.convenor) for item in AgendaItem.objects.all()] == [
         (soon.thread.number, village.books.group)
     ]
@@ -189,10 +191,10 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
         meetings.sign_in_attendee(listed=roll["塘三"], proxy=seat, **how)
     other = meetings.sign_in_attendee(listed=roll["荷二"], proxy=seat, **how).uuid
     meetings.open_meeting_sitting(**how)
-    motion = floor.move(item=1, text="租", mover=seat, **how).uuid
-    floor.second(motion=motion, seat=other, **how)
+    motion = floor.propose_motion(item=1, text="租", mover=seat, **how).uuid
+    floor.second_motion(motion=motion, seat=other, **how)
     floor.close_debate(motion=motion, **how)
-    assert floor.count(motion=motion, counts=[ChannelCount("hand", 2, 0, 0)], **how).state == "passed"
+    assert floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 0, 0)], **how).state == "passed"
 
 
 @verified
@@ -210,16 +212,18 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
 @verified
 def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
     large = money.MoneyLineInput("repairs", 60_000_00, day(2), incoming=False, what="修路")
-    books.record(books=village.books, sums=[large], **acting())
+    books.record_income_and_spending(books=village.books, sums=[large], **acting())
     assert tasks(village)["large"].due == day(-3)
     assert "account" in tasks(village)
-    period = {"books": village.books, "first": rent.period(day(200), 3)[0], "last": day(), **acting()}
-    row = statements.of_account(**period)
-    assert statements.of_account(**period) == row
-    statements.post(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
+    period = {"books": village.books, "first": rent.get_accounting_period(day(200), 3)[0], "last": day(), **acting()}
+    row = statements.create_account_statement(**period)
+    assert statements.create_account_statement(**period) == row
+    statements.record_statement_posting(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
     assert not tasks(village)
-    books.counter(books=village.books, line=str(village.books.thread.money.last().uuid), why="多写了零", **acting())
-    for shown in (page(row, at="statements"), repr(paper.account(row, day(), ""))):
+    books.reverse_money_line(
+        books=village.books, line=str(village.books.thread.money.last().uuid), why="多写了零", **acting()
+    )
+    for shown in (page(row, at="statements"), repr(paper.build_account_notice(row, day(), ""))):
         assert "多写了零" in shown
         assert "40,000.00" in shown
 
@@ -237,14 +241,14 @@ def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
     with pytest.raises(Refusal, match="别人来记"):
         sign(draft, **hers)
     with pytest.raises(Refusal, match="别人来记"):
-        contracts.end(contract=old, on=day(), why="不租了", **hers)
+        contracts.terminate_contract(contract=old, on=day(), why="不租了", **hers)
     with pytest.raises(Refusal, match="别人来记"):
-        contracts.drop(contract=old, why="录错了", **hers)
+        contracts.void_contract(contract=old, why="录错了", **hers)
 
 
 def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
     for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
-        contracts.drop(contract=village.earlier(code), why=why, **acting(ago))
+        contracts.void_contract(contract=village.earlier(code), why=why, **acting(ago))
     shown = page(village.books, at="collective")
     assert [why in shown for why in ("刚录错的", "很久以前的", "作废了 · 说是录错了")] == [False, False, True]
 
@@ -252,5 +256,5 @@ def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quart
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
     village.earlier("Z02", ends_on=day(-30))
     dissolve_group(group=village.books.group, **acting())
-    deciding.propose_ending(now=timezone.now())
+    deciding.propose_expiring_contracts(now=timezone.now())
     assert not AgendaItem.objects.exists()

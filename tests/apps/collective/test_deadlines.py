@@ -34,20 +34,22 @@ def test_a_quarters_account_is_a_task_once_it_is_over_and_due_fifteen_days_later
 
 def test_a_missing_asset_is_explained_within_a_week(coop, due):
     for day in ("2026-03-02", "2026-03-05"):
-        assets.list_assets(books=coop.books, rows=[], missing=[coop.asset()], **at(day))
+        assets.save_assets(books=coop.books, rows=[], missing=[coop.asset()], **at(day))
     assert due("missing", "2026-03-05") == ["2026-03-09"]
 
 
 def test_fifty_thousand_yuan_are_posted_within_five_days(coop, due):
     coop.record("opening", 900_000_00, OPENED)
     coop.record("repairs", 49_999_99, "2026-02-01")
-    books.counter(books=coop.books, line=coop.record("tax", 60_000_00, "2026-02-02"), why="记错了", **at("2026-02-02"))
+    books.reverse_money_line(
+        books=coop.books, line=coop.record("tax", 60_000_00, "2026-02-02"), why="记错了", **at("2026-02-02")
+    )
     coop.record("repairs", 50_000_00, "2026-02-10")
     assert due("large", "2026-02-10") == ["2026-02-15"]
 
 
 def test_a_large_sum_is_measured_by_the_rule_of_its_day(coop, due):
-    books.set_rule(starts_on=iso("2026-03-01"), large_fen=100_00, large_days=10, source="县里", **at(OPENED))
+    books.create_local_rule(starts_on=iso("2026-03-01"), large_fen=100_00, large_days=10, source="县里", **at(OPENED))
     for day in ("2026-02-28", "2026-03-01"):
         coop.record("subsidy", 100_00, day)
     assert due("large", "2026-03-02") == ["2026-03-11"]
@@ -76,7 +78,7 @@ def test_a_lease_is_not_ending_while_a_draft_follows_it(coop, due):
     coop.lease(of=shop)
     draft = coop.draft("2027-01-01", "2027-12-31", of=shop)
     assert due("ending", "2026-11-01") == []
-    contracts.drop(contract=draft, why="不租了", **at("2026-11-01"))
+    contracts.void_contract(contract=draft, why="不租了", **at("2026-11-01"))
     assert due("ending", "2026-11-01") == ["2026-12-31"]
 
 
@@ -84,7 +86,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
     ended, last_day, in_ninety, in_ninety_one = (
         coop.lease(last=day) for day in ("2026-10-01", "2026-10-02", "2026-12-31", "2027-01-01")
     )
-    deciding.propose_ending(now=moment("2026-10-02"))
+    deciding.propose_expiring_contracts(now=moment("2026-10-02"))
     about = set(AgendaItem.objects.values_list("about", flat=True))
     on_agenda = [row.thread.number in about for row in (ended, last_day, in_ninety, in_ninety_one)]
     assert on_agenda == [False, True, True, False]
@@ -93,7 +95,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
 def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coop):
     def propose(day):
         row = coop.draft("2026-06-01", "2027-05-31")
-        return deciding.propose(row=row, procedure="member_delegates", **at(day))
+        return deciding.propose_to_meeting(row=row, procedure="member_delegates", **at(day))
 
     meeting = propose("2026-03-01")
     meetings.call_meeting(number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **at("2026-03-01"))
@@ -105,8 +107,10 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
     coop.member("荷大")
     for fen, day in ((1_00, "2025-12-31"), (20_00, "2026-01-01"), (300_00, "2026-12-31"), (4000_00, "2027-01-01")):
         coop.record("subsidy", fen, day)
-    row = payouts.plan(books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01"))
-    meeting = deciding.propose(row=row, procedure="member_delegates", **at("2027-02-01"))
+    row = payouts.create_payout_plan(
+        books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01")
+    )
+    meeting = deciding.propose_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
     _plan, last_year, this_year = sittings.load_meeting_state(meeting).items[1].material.split("\n\n")
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",

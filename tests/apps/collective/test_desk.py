@@ -58,8 +58,8 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     send(keeper, hers, "change", shares="6", why="继承")
     assert list(Stake.objects.filter(name="荷新").values_list("account", flat=True)) == ["6200000000001234"] * 2
     assert figures.find_quotable_figure("collective.income").ask(village.place.path, day(300), day()) == 12_000
-    row = statements.of_account(books=village.books, first=day(), last=day(), **acting())
-    statements.post(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
+    row = statements.create_account_statement(books=village.books, first=day(), last=day(), **acting())
+    statements.record_statement_posting(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
     (piece,) = (
         one
         for one in news.collect_stories(news.NewsPeriod("BG/", acting(1)["now"], acting()["now"]))

@@ -66,7 +66,7 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
         ("集体股", "", "collective", 3000, False, ""),
     ]
     assert bring(roll, ROLL, dead="kept") == (0, 6, [])
-    voters = [one.name for one in deciding.adults(str(roll.books.group.uuid), day())]
+    voters = [one.name for one in deciding.list_voting_members(str(roll.books.group.uuid), day())]
     assert voters == ["荷大", "荷二", "塘三", "柳大山", "柳远芳", "桥大娘"]
 
 
@@ -97,11 +97,11 @@ def test_two_accounts_of_one_household_go_back(village):
 
 
 def plan(village):
-    return payouts.plan(books=village.books, title="分红", fen=10_000_00, pay_on=day(), **acting(160))
+    return payouts.create_payout_plan(books=village.books, title="分红", fen=10_000_00, pay_on=day(), **acting(160))
 
 
 def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public(roll, keeper):
-    members.end(stake=roll.stakes["塘三"], on=day(165), reason="left", why="申请书", **acting(165))
+    members.end_membership(stake=roll.stakes["塘三"], on=day(165), reason="left", why="申请书", **acting(165))
     add_person(name="新媳妇", place=roll.doors[0], **acting())
     here = f"/payouts/{plan(roll).thread.number}/"
     for address in (here, f"{here}?do=propose"):
@@ -121,20 +121,23 @@ def test_a_member_far_away_is_stood_for_by_her_household_alone(roll):
 
 
 def bank(row):
-    lines = list(paper.for_the_bank(row, list(row.portions.order_by("stake"))))[1:]
+    lines = list(paper.list_bank_transfer_rows(row, list(row.portions.order_by("stake"))))[1:]
     return {name: (account, int(yuan)) for _order, name, account, yuan, _title in lines}
 
 
 def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, keeper):
     row = plan(roll)
     resolution = roll.decide(row)
-    here, keys = f"/payouts/{row.thread.number}/", {one.payee.name: one.key for one in households.list_payments(row)}
+    here, keys = (
+        f"/payouts/{row.thread.number}/",
+        {one.payee.name: one.key for one in households.list_household_payments(row)},
+    )
 
     def send(do, **typed):
         assert keeper.get(f"{here}?do={do}").status_code == 200
         assert keeper.post(here, {"do": do, "key": uuid4().hex, "on": day(), **typed}).status_code == 302
         row.refresh_from_db()
-        return row.state, (100_000_00 - board.account(roll.books, day(), day())["closing"]) // 100
+        return row.state, (100_000_00 - board.compute_account_summary(roll.books, day(), day())["closing"]) // 100
 
     row.refresh_from_db()  # 100 shares of 100 yuan each, 30 of them the collective's
     assert (row.retained, bank(row)["柳大山"], bank(row)["桥大娘"]) == (3000_00, (ACCOUNT, 2000), ("", 1450))
@@ -143,11 +146,11 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
     assert "还有 1,450.00 元 没有发" in Client().get(f"/collective/{roll.books.thread.number}/").text
     assert send("pay") == ("paid", 7000)
     assert send("returned", payments=[keys["柳大山"]], why="银行退回") == ("decided", 5000)
-    members.set_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **acting())
+    members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **acting())
     assert bank(row) == {"柳远芳": ("6200000000005678", 2000)}
-    floor.revoke(number=resolution, reason="重议", **acting())
+    floor.revoke_resolution(number=resolution, reason="重议", **acting())
     with pytest.raises(Refusal):
-        payouts.pay(payout=row, on=day(), **acting())
+        payouts.record_payout_payment(payout=row, on=day(), **acting())
     assert send("withdraw", why="都记错了") == ("draft", 0)
     assert Payout.objects.get().unpaid == 0
 
@@ -158,7 +161,7 @@ def test_the_pages_admit_a_member_far_away_and_leave_a_dead_payees_share_to_her_
     assert [keeper.post(here, {"do": "admit", "key": key, **new}).status_code for key in "ab"] == [302, 422]
     his = f"{here}?stake={Stake.objects.get(name='柳大山').uuid}"
     assert keeper.post(his, {"do": "kept", "key": "c", "on": day(1), "why": "章程"}).status_code == 302
-    assert households.find_payees(roll.books)["7"].name == "柳远芳"
+    assert households.get_household_payees(roll.books)["7"].name == "柳远芳"
     assert "柳远芳" in keeper.get(his).text
     assert keeper.get(here).context["listing"].subtitle == "成员 8 人，共 100 股。"
     assert "柳远芳" in keeper.get(f"{here}?state=no_account").text

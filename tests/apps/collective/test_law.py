@@ -10,15 +10,15 @@ from mulin.core.refusals import Refusal
 
 @pytest.mark.parametrize("reason", ["died", "nationality", "elsewhere", "civil_servant", "left", "charter"])
 def test_a_lawful_reason_is_accepted_only_with_its_ground(reason):
-    law.need_lawful_end(reason, "章程第 5 条")
+    law.require_lawful_end_reason(reason, "章程第 5 条")
     with pytest.raises(Refusal, match="请写凭什么"):
-        law.need_lawful_end(reason, " ")
+        law.require_lawful_end_reason(reason, " ")
 
 
 @pytest.mark.parametrize("reason", ["marriage", "divorce", "study", "work", "prison", "changed", ""])
 def test_any_other_reason_is_refused(reason):
     with pytest.raises(Refusal, match="第 8、18 条"):
-        law.need_lawful_end(reason, "证明")
+        law.require_lawful_end_reason(reason, "证明")
 
 
 @pytest.mark.parametrize(
@@ -26,5 +26,5 @@ def test_any_other_reason_is_refused(reason):
 )
 def test_the_charter_cannot_name_what_the_law_forbids(ground):
     with pytest.raises(Refusal, match="第 8、18 条"):
-        law.need_lawful_end("charter", f"第 5 条：{ground}")
-    law.need_lawful_end("elsewhere", f"{ground}以后成了菱角村合作社的成员")
+        law.require_lawful_end_reason("charter", f"第 5 条：{ground}")
+    law.require_lawful_end_reason("elsewhere", f"{ground}以后成了菱角村合作社的成员")

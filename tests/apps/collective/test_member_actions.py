@@ -16,24 +16,26 @@ from tests.apps.collective.cooperative import at, iso, moment
 
 
 def shares_on(day):
-    return [one.shares for one in queries.on(Stake.objects.all(), iso(day))]
+    return [one.shares for one in queries.filter_stakes_held_on(Stake.objects.all(), iso(day))]
 
 
 @pytest.mark.parametrize(
     ("typed", "digits"), [("", ""), ("1234 5678", "12345678"), ("１２-" + "3" * 30, "12" + "3" * 30)]
 )
 def test_an_account_has_8_to_32_digits(typed, digits):
-    assert members.account_number(typed) == digits
+    assert members.parse_bank_account(typed) == digits
 
 
 @pytest.mark.parametrize("typed", ["1234567", "1" * 33, "12345678X"])
 def test_any_other_account_is_refused(typed):
     with pytest.raises(Refusal, match="8 到 32 位"):
-        members.account_number(typed)
+        members.parse_bank_account(typed)
 
 
 def test_a_changed_stake_holds_from_the_next_day(coop):
-    members.change(stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **at("2026-03-31"))
+    members.change_member_shares(
+        stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **at("2026-03-31")
+    )
     assert [shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")] == [
         [],
         [100],
@@ -43,7 +45,9 @@ def test_a_changed_stake_holds_from_the_next_day(coop):
 
 
 def test_changing_a_stake_that_has_not_begun_does_not_bring_it_forward(coop):
-    members.change(stake=coop.member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **at("2026-03-31"))
+    members.change_member_shares(
+        stake=coop.member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **at("2026-03-31")
+    )
     assert [shares_on(day) for day in ("2026-05-31", "2026-06-01")] == [[], [250]]
 
 
@@ -52,19 +56,19 @@ def test_a_membership_ends_between_its_first_day_and_today(coop):
     for accepted, refused in (("2026-02-01", "2026-01-31"), ("2026-03-31", "2026-04-01")):
         stake = coop.member(f"到{accepted}", since="2026-02-01")
         with pytest.raises(Refusal, match="终止的日子"):
-            members.end(stake=stake, on=iso(refused), **leaving)
-        members.end(stake=stake, on=iso(accepted), **leaving)
+            members.end_membership(stake=stake, on=iso(refused), **leaving)
+        members.end_membership(stake=stake, on=iso(accepted), **leaving)
     days = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
     assert {day: len(shares_on(day)) for day in days} == days
 
 
 def test_a_former_member_returns_the_day_after_her_last_at_the_earliest(coop):
     first = coop.member("荷大")
-    members.end(stake=first, on=iso("2026-03-31"), reason="left", why="申请书", **at("2026-03-31"))
+    members.end_membership(stake=first, on=iso("2026-03-31"), reason="left", why="申请书", **at("2026-03-31"))
 
     def admit(day):
         row = Stake(person=first.person, name="荷大", shares=300, starts_on=iso(day), why="重新确认")
-        members.admit(books=coop.books, rows=[row], **at("2026-04-10"))
+        members.admit_members(books=coop.books, rows=[row], **at("2026-04-10"))
 
     with pytest.raises(Refusal, match="已经在成员名单上"):
         admit("2026-03-31")
@@ -78,7 +82,7 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
     coop.member("以后加入", since="2027-01-01")
 
     def voters(day):
-        return [one.name for one in deciding.adults(str(coop.books.group.uuid), iso(day))]
+        return [one.name for one in deciding.list_voting_members(str(coop.books.group.uuid), iso(day))]
 
     assert voters("2026-12-31") == ["十九岁", "不知哪年生"]
     assert voters("2027-01-01") == ["十九岁", "今年十八", "不知哪年生", "以后加入"]
@@ -87,14 +91,17 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
 def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
     gone, _stays = coop.member("荷大"), coop.member("荷二")
     Stake.objects.update(account="12345678")
-    members.end(stake=gone, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
-    due = [personal_data._old_accounts(moment(day), personal_data.ACCOUNT_DAYS) for day in ("2028-01-31", "2028-02-01")]
+    members.end_membership(stake=gone, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
+    due = [
+        personal_data._list_expired_bank_accounts(moment(day), personal_data.ACCOUNT_DAYS)
+        for day in ("2028-01-31", "2028-02-01")
+    ]
     assert [list(rows) for rows in due] == [[], [gone]]
 
 
 def test_the_last_day_of_a_membership_is_corrected_but_not_into_her_next_one(coop):
     stake = coop.member("荷大")
-    members.end(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **at("2026-03-31"))
+    members.end_membership(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **at("2026-03-31"))
     correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **at("2026-03-31"))
     assert [len(shares_on(day)) for day in ("2026-02-20", "2026-02-21")] == [1, 0]
     assert not [one for one in checks.run_integrity_checks() if "集体资产" in one.what]
@@ -106,9 +113,9 @@ def test_the_last_day_of_a_membership_is_corrected_but_not_into_her_next_one(coo
 
 def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(coop):
     earlier = coop.member("荷大", since="2026-01-01")
-    members.end(stake=earlier, on=iso("2026-01-20"), reason="left", why="申请书", **at("2026-03-31"))
+    members.end_membership(stake=earlier, on=iso("2026-01-20"), reason="left", why="申请书", **at("2026-03-31"))
     stake = Stake(person=earlier.person, name="荷大", shares=100, starts_on=iso("2026-02-10"), why="重新加入")
-    members.admit(books=earlier.books, rows=[stake], **at("2026-03-31"))
+    members.admit_members(books=earlier.books, rows=[stake], **at("2026-03-31"))
 
     def correct(row, day):
         correct_record_dates(row=row, days={"starts_on": iso(day)}, **at("2026-03-31"))
@@ -120,7 +127,7 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
     correct(stake, "2026-01-21")
     with pytest.raises(Refusal, match="份额开始以后"):
         correct(earlier, "2026-01-21")
-    members.change(stake=stake, shares=250, why="继承", **at("2026-03-31"))
+    members.change_member_shares(stake=stake, shares=250, why="继承", **at("2026-03-31"))
     with pytest.raises(Changed):  # the new row begins where the old one ends
         correct(Stake.objects.get(shares=250), "2026-03-01")
     assert not [one for one in checks.run_integrity_checks() if "集体资产" in one.what]
@@ -128,16 +135,18 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
     stake = coop.member("荷大")
-    members.change(stake=stake, shares=250, why="继承", **at("2026-03-31"))
+    members.change_member_shares(stake=stake, shares=250, why="继承", **at("2026-03-31"))
     with pytest.raises(Changed):
         correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-04-10"))
     assert shares_on("2026-03-15") == [100]
 
 
-@pytest.mark.parametrize(("act", "more"), [(members.end, {"reason": "left"}), (members.keep_in_household, {})])
+@pytest.mark.parametrize(
+    ("act", "more"), [(members.end_membership, {"reason": "left"}), (members.keep_stake_in_household, {})]
+)
 def test_a_keeper_does_not_end_her_own_stake(coop, act, more):
     stake, how = coop.member("荷大"), at("2026-03-31")
-    members.set_household(stake=stake, household="1", **how)
+    members.set_member_household(stake=stake, household="1", **how)
     with pytest.raises(Refusal, match="要由别人来登记"):
         act(stake=stake, on=iso("2026-03-01"), why="证明", **more, **how | {"by": replace(how["by"], name="荷大")})
     assert Stake.objects.get().ends_on is None

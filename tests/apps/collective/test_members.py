@@ -31,7 +31,7 @@ GETS = {"荷大": 22_535_22, "荷二": 16_901_41, "塘三": 29_295_79, "塘小":
 @pytest.fixture
 def plan(village: Village) -> Payout:
     sums = {"fen": 90_000_03, "reserve": 7000_00, "welfare": 3000_00}
-    return payouts.plan(books=village.books, title="年度分配", pay_on=day(), **sums, **acting(160))
+    return payouts.create_payout_plan(books=village.books, title="年度分配", pay_on=day(), **sums, **acting(160))
 
 
 def portions():
@@ -40,19 +40,19 @@ def portions():
 
 @verified
 def test_the_stakes_of_the_decided_day_hold(village, plan):
-    members.change(stake=village.stakes["荷大"], shares=9000, why="继承", **acting(135))
-    members.end(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **acting(130))
+    members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **acting(135))
+    members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **acting(130))
     with pytest.raises(Refusal, match="决议生效以后"):
-        payouts.pay(payout=plan, on=day(), **acting())
+        payouts.record_payout_payment(payout=plan, on=day(), **acting())
     with pytest.raises(Refusal, match=r"只有 9,999\.97"):
-        payouts.plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **acting())
+        payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **acting())
     resolution = village.decide(plan)
     assert portions() == GETS
     assert Notification.objects.filter(about=plan.thread.number).count() == 4
-    payouts.pay(payout=plan, on=day(), **acting())
+    payouts.record_payout_payment(payout=plan, on=day(), **acting())
     assert "19,999.97" in Client().get(f"/collective/{village.books.thread.number}/").text
-    payouts.withdraw(payout=plan, why="还没有发", **acting())
-    floor.revoke(number=resolution, reason="重议", **acting())
+    payouts.withdraw_payout(payout=plan, why="还没有发", **acting())
+    floor.revoke_resolution(number=resolution, reason="重议", **acting())
     assert (portions(), Payout.objects.get().state) == ({}, "draft")
     waiting = Notification.objects.filter(about=plan.thread.number, done_at=None)
     assert [one.text for one in waiting] == ["“年度分配”的决议撤销了，先不发。"] * 4
@@ -66,10 +66,10 @@ def by_card(person) -> Client:
 
 def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world, monkeypatch):
     village.decide(plan)
-    members.set_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
-    payouts.pay(payout=plan, on=day(), **acting())
-    statements.of_members(books=village.books, **acting())
-    statements.of_account(books=village.books, first=day(9), last=day(), **acting())
+    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
+    payouts.record_payout_payment(payout=plan, on=day(), **acting())
+    statements.create_member_statement(books=village.books, **acting())
+    statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
     monkeypatch.setattr("mulin.engines.typeset.sheet", lambda _name, data, **_more: type("", (), {"pdf": repr(data)}))
     books, number, she = village.books.thread.number, plan.thread.number, village.people["荷二"]
     paths = [
@@ -112,11 +112,11 @@ def test_a_member_is_on_one_villages_list_only(village):
 
     def admit(ago):
         row = Stake(person=she, name=she.name, shares=100, starts_on=day(ago), why="迁入")
-        members.admit(books=other.books, rows=[row], **acting())
+        members.admit_members(books=other.books, rows=[row], **acting())
 
     with pytest.raises(Refusal, match=r"荷塘村合作社.*菱角村合作社"):
         admit(0)
-    members.end(stake=village.stakes["荷大"], on=day(1), reason="elsewhere", why="菱角村合作社", **acting())
+    members.end_membership(stake=village.stakes["荷大"], on=day(1), reason="elsewhere", why="菱角村合作社", **acting())
     with pytest.raises(Refusal):
         admit(1)
     admit(0)
@@ -127,9 +127,9 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
     here = f"/desk/collective/{village.books.thread.number}/members/"
     keeper.post(here, {"do": "list"})
     row = village.books.statements.get()
-    statements.post(statement=row, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **acting())
+    statements.record_statement_posting(statement=row, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **acting())
     assert row.objections_on == day(-15)
-    assert "荷二" in repr(paper.members(row, day(), ""))
+    assert "荷二" in repr(paper.build_member_list_notice(row, day(), ""))
     assert "荷二" not in Client().get(f"/statements/{row.thread.number}/").text
     hers = f"{here}?stake={village.stakes['荷二'].uuid}"
     assert "公示过" in keeper.post(hers, {"do": "strike"}).text
@@ -138,7 +138,7 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
 
 @verified
 def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
-    members.set_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
+    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
     (part,) = (one for one in personal_data.list_personal_data_stores() if one.name == "collective")
     she = village.people["荷二"]
     assert "6200000000001234" in [line.text for line in part.lines(she)]
@@ -147,8 +147,8 @@ def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
 
 
 def test_who_is_struck_off_is_told_and_no_keeper_raises_her_own_stake(village):
-    members.strike(stake=village.stakes["荷二"], **acting())
+    members.remove_mistaken_member(stake=village.stakes["荷二"], **acting())
     assert "从成员名单上去掉了" in Notification.objects.get(person=village.people["荷二"]).text
     hers = replace(viewer("secretary", village.place), name="荷大")
     with pytest.raises(Refusal, match="别人来登记"):
-        members.change(stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": hers})
+        members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": hers})

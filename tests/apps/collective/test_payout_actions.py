@@ -20,20 +20,22 @@ def funded(coop):
 
 
 def plan(coop, fen, pay_on="2026-03-01", **funds):
-    return payouts.plan(books=coop.books, title="分配", fen=fen, pay_on=iso(pay_on), **funds, **at("2026-03-01"))
+    return payouts.create_payout_plan(
+        books=coop.books, title="分配", fen=fen, pay_on=iso(pay_on), **funds, **at("2026-03-01")
+    )
 
 
 def decide(row):
     """Voted on 1 April, in force on 16 April."""
     with books_transaction(row.books, row, **at("2026-04-16")) as held:
         row.decided_on, row.in_force_on = iso("2026-04-01"), iso("2026-04-16")
-        payouts.share(held, row)
+        payouts.allocate_portions(held, row)
         held.save_with_entry(row, "allowed")
     return row
 
 
 def balance(coop):
-    return board.account(coop.books, iso(OPENED), iso("2026-12-31"))["closing"]
+    return board.compute_account_summary(coop.books, iso(OPENED), iso("2026-12-31"))["closing"]
 
 
 def test_a_plan_takes_no_more_than_is_there(funded):
@@ -46,10 +48,14 @@ def test_a_plan_takes_no_more_than_is_there(funded):
 def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded):
     plan(funded, 100_00, reserve=30_00)
     decide(plan(funded, 200_00))
-    payouts.withdraw(payout=plan(funded, 50_00), why="不分了", **at("2026-03-01"))
-    payouts.pay(payout=decide(plan(funded, 400_00, reserve=10_00)), on=iso("2026-04-16"), **at("2026-04-16"))
+    payouts.withdraw_payout(payout=plan(funded, 50_00), why="不分了", **at("2026-03-01"))
+    payouts.record_payout_payment(
+        payout=decide(plan(funded, 400_00, reserve=10_00)), on=iso("2026-04-16"), **at("2026-04-16")
+    )
     with pytest.raises(Refusal, match=r"只有 310\.00 元"):
-        payouts.plan(books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **at("2026-05-01"))
+        payouts.create_payout_plan(
+            books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **at("2026-05-01")
+        )
 
 
 def test_the_funds_leave_at_least_a_fen_to_share(funded):
@@ -75,9 +81,9 @@ def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_ti
     funded.member("当天加入", since="2026-04-01")
     funded.member("次日加入", since="2026-04-02")
     for name, last in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
-        members.end(stake=funded.member(name), on=iso(last), reason="left", why="申请书", **at("2026-04-10"))
+        members.end_membership(stake=funded.member(name), on=iso(last), reason="left", why="申请书", **at("2026-04-10"))
     for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
-        members.change(stake=funded.member(name), shares=200, why="继承", **at(day))
+        members.change_member_shares(stake=funded.member(name), shares=200, why="继承", **at(day))
     row = decide(plan(funded, 700_02, reserve=70_00, welfare=30_00))
     assert dict(row.portions.values_list("stake__name", "fen")) == {
         "荷大": 100_01,
@@ -93,29 +99,29 @@ def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_
     row = decide(plan(funded, 700_00, reserve=70_00, welfare=30_00))
     for day, why in (("2026-04-15", "不能早于决议生效的2026年4月16日"), ("2026-04-21", "还没到")):
         with pytest.raises(Refusal, match=why):
-            payouts.pay(payout=row, on=iso(day), **at("2026-04-20"))
-    payouts.pay(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
-    (shown,) = board.whole(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))["payouts"]
+            payouts.record_payout_payment(payout=row, on=iso(day), **at("2026-04-20"))
+    payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
+    (shown,) = board.build_board_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))["payouts"]
     assert (shown["state"], shown["day"], shown["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
     with pytest.raises(Refusal, match="只发一次"):
-        payouts.pay(payout=row, on=iso("2026-04-20"), **at("2026-04-20"))
+        payouts.record_payout_payment(payout=row, on=iso("2026-04-20"), **at("2026-04-20"))
 
 
 def test_a_payment_written_by_mistake_returns_to_the_account_each_time(funded):
     row = decide(plan(funded, 700_00))
     for _time in range(2):
-        payouts.pay(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
+        payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
         assert balance(funded) == 300_00
-        payouts.withdraw(payout=row, why="还没有发", **at("2026-04-21"))
+        payouts.withdraw_payout(payout=row, why="还没有发", **at("2026-04-21"))
         assert (row.state, row.portions.get().fen, balance(funded)) == ("decided", 700_00, 1000_00)
 
 
 def test_a_form_sent_twice_plans_and_pays_once(funded):
     for _press in range(2):
-        row = payouts.plan(
+        row = payouts.create_payout_plan(
             books=funded.books, title="分配", fen=400_00, pay_on=iso("2026-03-01"), key="a", **at("2026-03-01")
         )
     decide(row)
     for _press in range(2):
-        payouts.pay(payout=row, on=iso("2026-04-16"), key="b", **at("2026-04-16"))
+        payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), key="b", **at("2026-04-16"))
     assert (funded.books.payouts.count(), balance(funded)) == (1, 600_00)

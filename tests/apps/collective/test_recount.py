@@ -89,29 +89,29 @@ class Recount:
 
 def amend(row, how, **facts):
     """The meeting is spared: its way has tests of its own."""
-    amendments.draft(contract=row, why="议", **facts, **how)
+    amendments.draft_amendment(contract=row, why="议", **facts, **how)
     with books_transaction(row.books, **how) as held:
-        amendments.apply(held, queries.pending_amendment(row))
+        amendments.apply_amendment(held, queries.find_pending_amendment(row))
 
 
 def revoke(row, chance, how):
     if applied := list(row.amendments.filter(state="applied").order_by("order")):
         with books_transaction(row.books, **how) as held:
-            amendments.undo(held, chance.choice(applied))
+            amendments.revert_amendment(held, chance.choice(applied))
 
 
 def take_step(row, chance, today):
-    how, days = at(str(today)), [one.day for one in queries.dues(row)] or [today]
+    how, days = at(str(today)), [one.day for one in queries.list_contract_instalments(row)] or [today]
     due, fen, late = chance.choice(days), chance.randint(1, 9000_00), today + chance.randint(-25, 700) * ONE
     lines = [str(one.uuid) for one in money.list_unreversed_lines(money.list_money_lines(row.thread))]
     said = {"contract": row, "why": "记", **how}
     steps = [
-        *[lambda: contracts.pay(contract=row, due=due, through=days[-1], fen=fen, on=today, **how)] * 4,
-        *[lambda: contracts.end(on=late, **said)] * 3,
-        *[lambda: settling.refund(fen=1 + fen // 20, on=today, **said)] * 3,
-        lambda: settling.call_off(on=today, **said),
-        lambda: settling.set_arrears(fen=fen, **said),
-        lambda: lines and contracts.counter(line=chance.choice(lines), **said),
+        *[lambda: contracts.record_rent_payment(contract=row, due=due, through=days[-1], fen=fen, on=today, **how)] * 4,
+        *[lambda: contracts.terminate_contract(on=late, **said)] * 3,
+        *[lambda: settling.refund_rent(fen=1 + fen // 20, on=today, **said)] * 3,
+        lambda: settling.cancel_contract_before_start(on=today, **said),
+        lambda: settling.set_old_arrears(fen=fen, **said),
+        lambda: lines and contracts.reverse_rent_payment(line=chance.choice(lines), **said),
         lambda: amend(row, how, kind="remission", first=due, fen=fen),
         lambda: amend(row, how, kind="terms", first=due, fen=fen, ends_on=chance.choice([None, late])),
         lambda: revoke(row, chance, how),
@@ -135,10 +135,12 @@ def test_the_board_agrees_with_a_recount(coop):
         entries = [(one.verb, json.loads(one.payload)) for one in row.thread.entries.order_by("seq")]
         recount = Recount(entries, {str(one.uuid): (one.what, one.about) for one in row.thread.money.all()})
         due = recount.count_dues()
-        assert {one.day: one.fen for one in queries.dues(row) if one.fen} == {day: n for day, n in due.items() if n}
+        assert {one.day: one.fen for one in queries.list_contract_instalments(row) if one.fen} == {
+            day: n for day, n in due.items() if n
+        }
         for day in (today, today + 400 * ONE):
             owed = sum(max(0, fen - recount.paid[on]) for on, fen in due.items() if on <= months_after(day, -1))
-            shown = board.lease(row, day)
+            shown = board.load_lease_summary(row, day)
             assert (shown["owed"], shown["paid"]) == (owed, recount.paid.total())
         seen.update(verb for verb, _fact in entries)
         seen.update(line["kind"] for _verb, fact in entries for line in fact.get("lines", ()))

@@ -8,17 +8,17 @@ from datetime import date
 import pytest
 
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.rules.rent import Balance, Due, Terms
+from mulin.apps.collective.rules.rent import Instalment, RentBalance, RentTerms
 
 iso = date.fromisoformat
 
 
 def terms(first, last, yearly=12_000_00, **more):
-    return Terms(iso(first), iso(last), yearly, **more)
+    return RentTerms(iso(first), iso(last), yearly, **more)
 
 
 def schedule(lease, since=None):
-    return [(str(due.day), str(due.until), due.fen) for due in rent.dues(lease, since and iso(since))]
+    return [(str(due.day), str(due.until), due.fen) for due in rent.list_instalments(lease, since and iso(since))]
 
 
 @pytest.mark.parametrize(
@@ -57,7 +57,7 @@ def test_adding_months_keeps_the_day_or_takes_the_last_of_the_month(day, months,
     ],
 )
 def test_the_month_or_quarter_of_a_day(day, months, first, last):
-    assert rent.period(iso(day), months) == (iso(first), iso(last))
+    assert rent.get_accounting_period(iso(day), months) == (iso(first), iso(last))
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_the_month_or_quarter_of_a_day(day, months, first, last):
     [("2026-05-01", 1, "2027-04-30"), ("2026-01-01", 20, "2045-12-31"), ("2027-03-01", 1, "2028-02-29")],
 )
 def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
-    assert rent.last_day(iso(first), years) == iso(last)
+    assert rent.compute_term_end(iso(first), years) == iso(last)
 
 
 @pytest.mark.parametrize(
@@ -73,7 +73,7 @@ def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
     [(0, 7, 0), (149, 100, 1), (150, 100, 2), (250, 100, 3), (300, 100, 3), (1, 3, 0), (2, 3, 1), (7, 1, 7)],
 )
 def test_a_half_is_rounded_up(top, bottom, expected):
-    assert rent.rounded(top, bottom) == expected
+    assert rent.divide_half_up(top, bottom) == expected
 
 
 @pytest.mark.parametrize(
@@ -94,12 +94,12 @@ def test_a_half_is_rounded_up(top, bottom, expected):
 )
 def test_rent_rises_on_the_anniversary_and_compounds(rise, rise_years, day, expected):
     lease = terms("2026-05-15", "2035-05-14", 10_000_00, rise=rise, rise_years=rise_years)
-    assert rent.yearly_on(lease, iso(day)) == expected
+    assert rent.compute_yearly_rent(lease, iso(day)) == expected
 
 
 def test_each_rise_is_rounded_to_the_fen_before_the_next():
     lease = terms("2026-01-01", "2029-12-31", 1005, rise=1000)  # 1105.5, 1216.6, 1338.7; unrounded it would be 1337.7
-    assert [due.fen for due in rent.dues(lease)] == [1005, 1106, 1217, 1339]
+    assert [due.fen for due in rent.list_instalments(lease)] == [1005, 1106, 1217, 1339]
 
 
 @pytest.mark.parametrize(
@@ -193,39 +193,49 @@ def test_due_days_from_a_day_on_include_that_day(months, since, days):
 
 
 JANUARY, APRIL, JULY = date(2026, 1, 1), date(2026, 4, 1), date(2026, 7, 1)
-QUARTERS = (Due(JANUARY, date(2026, 3, 31), 300), Due(APRIL, date(2026, 6, 30), 400), Due(JULY, date(2026, 9, 30), 500))
+QUARTERS = (
+    Instalment(JANUARY, date(2026, 3, 31), 300),
+    Instalment(APRIL, date(2026, 6, 30), 400),
+    Instalment(JULY, date(2026, 9, 30), 500),
+)
 
 
 @pytest.mark.parametrize(
     ("paid", "day", "expected"),
     [
-        pytest.param({}, "2025-12-31", Balance(0, 0, 0, 0), id="before the first due day"),
-        pytest.param({}, "2026-01-01", Balance(300, 0, 300, 0), id="on the first due day"),
-        pytest.param({}, "2026-03-31", Balance(300, 0, 300, 0), id="before the second"),
-        pytest.param({}, "2026-04-01", Balance(700, 0, 700, 0), id="on the second"),
-        pytest.param({JANUARY: 299}, "2026-01-01", Balance(300, 299, 1, 0), id="one fen short"),
-        pytest.param({JANUARY: 300}, "2026-01-01", Balance(300, 300, 0, 0), id="paid exactly"),
-        pytest.param({JANUARY: 301}, "2026-01-01", Balance(300, 300, 0, 1), id="one fen too much"),
-        pytest.param({JANUARY: 700}, "2026-04-01", Balance(700, 300, 400, 400), id="overpaid hides no later arrears"),
-        pytest.param({APRIL: 700}, "2026-04-01", Balance(700, 400, 300, 300), id="overpaid hides no earlier arrears"),
-        pytest.param({JULY: 500}, "2026-04-01", Balance(700, 0, 700, 500), id="paid ahead hides no arrears"),
-        pytest.param({JANUARY: 100, APRIL: 150}, "2027-01-01", Balance(1200, 250, 950, 0), id="parts of two"),
+        pytest.param({}, "2025-12-31", RentBalance(0, 0, 0, 0), id="before the first due day"),
+        pytest.param({}, "2026-01-01", RentBalance(300, 0, 300, 0), id="on the first due day"),
+        pytest.param({}, "2026-03-31", RentBalance(300, 0, 300, 0), id="before the second"),
+        pytest.param({}, "2026-04-01", RentBalance(700, 0, 700, 0), id="on the second"),
+        pytest.param({JANUARY: 299}, "2026-01-01", RentBalance(300, 299, 1, 0), id="one fen short"),
+        pytest.param({JANUARY: 300}, "2026-01-01", RentBalance(300, 300, 0, 0), id="paid exactly"),
+        pytest.param({JANUARY: 301}, "2026-01-01", RentBalance(300, 300, 0, 1), id="one fen too much"),
+        pytest.param(
+            {JANUARY: 700}, "2026-04-01", RentBalance(700, 300, 400, 400), id="overpaid hides no later arrears"
+        ),
+        pytest.param(
+            {APRIL: 700}, "2026-04-01", RentBalance(700, 400, 300, 300), id="overpaid hides no earlier arrears"
+        ),
+        pytest.param({JULY: 500}, "2026-04-01", RentBalance(700, 0, 700, 500), id="paid ahead hides no arrears"),
+        pytest.param({JANUARY: 100, APRIL: 150}, "2027-01-01", RentBalance(1200, 250, 950, 0), id="parts of two"),
     ],
 )
 def test_each_due_day_is_settled_by_its_own_payments_only(paid, day, expected):
-    assert rent.balance(QUARTERS, paid, iso(day)) == expected
+    assert rent.compute_rent_balance(QUARTERS, paid, iso(day)) == expected
 
 
 def test_unpaid_gives_what_is_left_of_each_due_day():
-    assert list(rent.unpaid(QUARTERS, {})) == list(QUARTERS)
-    assert list(rent.unpaid(QUARTERS, {JANUARY: 300, APRIL: 399, JULY: 501})) == [replace(QUARTERS[1], fen=1)]
+    assert list(rent.list_unpaid_instalments(QUARTERS, {})) == list(QUARTERS)
+    assert list(rent.list_unpaid_instalments(QUARTERS, {JANUARY: 300, APRIL: 399, JULY: 501})) == [
+        replace(QUARTERS[1], fen=1)
+    ]
 
 
 @pytest.mark.parametrize(
     ("today", "due_by"), [("2026-06-15", "2026-05-15"), ("2026-03-31", "2026-02-28"), ("2027-01-01", "2026-12-01")]
 )
 def test_arrears_become_public_after_a_month(today, due_by):
-    assert rent.public_by(iso(today)) == iso(due_by)
+    assert rent.get_public_arrears_cutoff(iso(today)) == iso(due_by)
 
 
 @pytest.mark.parametrize(
@@ -238,21 +248,21 @@ def test_arrears_become_public_after_a_month(today, due_by):
     ],
 )
 def test_the_price_is_the_years_rent_for_one_square_metre(area, day, expected):
-    assert rent.price(terms("2026-01-01", "2028-12-31", 10_000_00, rise=1000), area, iso(day)) == expected
+    assert rent.compute_unit_price(terms("2026-01-01", "2028-12-31", 10_000_00, rise=1000), area, iso(day)) == expected
 
 
 @pytest.mark.parametrize(
     ("others", "expected"), [([], 0), ([70], 70), ([900, 10, 20], 20), ([10, 30], 20), ([900, 10, 21, 20], 21)]
 )
 def test_the_usual_price_is_the_median(others, expected):
-    assert rent.usual(others) == expected
+    assert rent.compute_median_price(others) == expected
 
 
 @pytest.mark.parametrize(
     ("own", "usual", "cheap"), [(2000, 3000, True), (2001, 3000, False), (0, 1, True), (0, 0, False)]
 )
 def test_up_to_two_thirds_of_the_usual_price_is_cheap(own, usual, cheap):
-    assert rent.is_cheap(own, usual) is cheap
+    assert rent.is_underpriced(own, usual) is cheap
 
 
 @pytest.mark.parametrize(
@@ -266,4 +276,4 @@ def test_up_to_two_thirds_of_the_usual_price_is_cheap(own, usual, cheap):
 )
 def test_ten_years_are_long_and_more_than_twenty_too_long(last, long, too_long):
     lease = terms("2026-05-01", last)
-    assert (rent.is_long(lease), rent.is_too_long(lease)) == (long, too_long)
+    assert (rent.is_long_lease(lease), rent.exceeds_legal_term(lease)) == (long, too_long)

@@ -47,7 +47,7 @@ def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read):
     row = coop.lease(months=1, last="2026-08-31")
     for month in range(2, 9):
         coop.pay(row, f"2026-0{month}-01", 1000_00)
-    contracts.end(contract=row, on=iso("2026-08-10"), why="退租", **at("2026-08-10"))
+    contracts.terminate_contract(contract=row, on=iso("2026-08-10"), why="退租", **at("2026-08-10"))
     context = read(f"/contracts/{row.thread.number}/", "2026-08-10")
     assert [one[0] for one in context["dues"]] == [f"2026年{month}月1日" for month in (1, 3, 4, 5, 6, 7, 8)]
     assert (context["dues"][0][3], context["ahead"]) == ("欠 1,000.00 元", 677_42)  # 21 of 31 days were paid in vain
@@ -94,7 +94,9 @@ def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read):
 def test_rent_without_a_sum_is_what_is_left_of_its_period(coop):
     row = coop.lease()
     coop.pay(row, "2026-01-01", 1000_01)
-    form = forms.RentForm({"key": "k", "due": "2026-01-01", "on": "2026-02-01"}, contract=row, paid=queries.paid(row))
+    form = forms.RentForm(
+        {"key": "k", "due": "2026-01-01", "on": "2026-02-01"}, contract=row, paid=queries.get_rent_paid(row)
+    )
     assert form.is_valid()
     assert form.cleaned_data["fen"] == 1999_99
 

@@ -24,7 +24,7 @@ def half_up(value: Fraction) -> int:
     return floor(value + Fraction(1, 2))
 
 
-def falling_due(terms: rent.Terms) -> Counter[date]:
+def falling_due(terms: rent.RentTerms) -> Counter[date]:
     """Walks the calendar day by day, without the month arithmetic under test."""
     months, begins, day, passed = terms.months or 12, [], terms.starts_on, 0
     while not begins or begins[-1] <= terms.ends_on:
@@ -55,11 +55,11 @@ def falling_due(terms: rent.Terms) -> Counter[date]:
     st.randoms(use_true_random=False),
 )
 def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chance):
-    terms = rent.Terms(first, first + days * DAY, *how)
-    due, listed = falling_due(terms), list(rent.dues(terms))
+    terms = rent.RentTerms(first, first + days * DAY, *how)
+    due, listed = falling_due(terms), list(rent.list_instalments(terms))
     assert {one.day: one.fen for one in listed} == due
     middle = first + days // 2 * DAY
-    assert list(rent.dues(terms, middle)) == [one for one in listed if one.day >= middle]
+    assert list(rent.list_instalments(terms, middle)) == [one for one in listed if one.day >= middle]
     payments: dict[date, list[tuple[date, int]]] = {}
     for day, fen in due.items():  # early, late, in parts, or never
         left = fen
@@ -73,19 +73,19 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chanc
         for day, some in payments.get(today, ()):
             paid[day] += some
             in_hand, owed = in_hand + some, owed - some * (day <= today)
-        found = rent.balance(listed, paid, today)
+        found = rent.compute_rent_balance(listed, paid, today)
         assert (found.due, found.paid + found.owed, found.owed) == (so_far, so_far, owed)
         assert found.paid + found.ahead == in_hand
 
 
 @given(st.integers(0, 10**11), st.lists(st.integers(1, 5000), min_size=1, max_size=40))
 def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen, stakes):
-    got = sharing.share_out(fen, stakes)
+    got = sharing.apportion_by_stakes(fen, stakes)
     exact = [Fraction(fen * stake, sum(stakes)) for stake in stakes]
     more = [one - floor(part) for one, part in zip(got, exact, strict=True)]
     assert sum(got) == fen
     assert set(more) <= {0, 1}
-    assert sum(more) == sharing.left_over(fen, stakes)
+    assert sum(more) == sharing.count_leftover_fen(fen, stakes)
     up, down = ([part % 1 for part, one in zip(exact, more, strict=True) if one == way] for way in (1, 0))
     assert not up or min(up) >= max(down)
 
@@ -100,23 +100,29 @@ def fen(text):
 @pytest.mark.parametrize(
     ("read", "text", "meant"),
     [
-        (measures.area, "３．５ 亩", 233_333),
-        (measures.area, "1,200.5㎡", 120_050),
-        (measures.area, "1.2万平方米", 1_200_000),
+        (measures.parse_asset_area, "３．５ 亩", 233_333),
+        (measures.parse_asset_area, "1,200.5㎡", 120_050),
+        (measures.parse_asset_area, "1.2万平方米", 1_200_000),
         (fen, "1.2万元", 1_200_000),
         (fen, "0", 0),
-        (lambda head: measures.yearly("1200", head), "年租金（按季支付）", 120_000),
-        (lambda head: measures.yearly("1200", head), "2026年月租金", 1_440_000),
-        (lambda head: measures.yearly("1200", head), "第一年租金", 120_000),
+        (lambda head: measures.parse_yearly_rent("1200", head), "年租金（按季支付）", 120_000),
+        (lambda head: measures.parse_yearly_rent("1200", head), "2026年月租金", 1_440_000),
+        (lambda head: measures.parse_yearly_rent("1200", head), "第一年租金", 120_000),
         (typed.find_area_unit, "面积（万平方米）", "万平方米"),
         (typed.find_area_unit, "1.2万平方米", "平方米"),
-        (lambda head: measures.yearly("1.8", head), "年租金（万元）", 1_800_000),
-        *((measures.rise, text, (250, 3)) for text in ("三年一涨2.5%", "2.5%/3年", "每隔三年上浮百分之二点五")),
-        (measures.rise, "5% every 3 years", (500, 3)),
-        (measures.stake, "7.5股", 750),
-        (measures.stake, "0", 0),
-        *((measures.any_rise, text, (0, 2, 500_00)) for text in ("每两年递增500元", "每2年500元", "500元/2年")),
-        (measures.any_rise, "每年增加0.1万元", (0, 1, 1000_00)),
+        (lambda head: measures.parse_yearly_rent("1.8", head), "年租金（万元）", 1_800_000),
+        *(
+            (measures.parse_percent_increase, text, (250, 3))
+            for text in ("三年一涨2.5%", "2.5%/3年", "每隔三年上浮百分之二点五")
+        ),
+        (measures.parse_percent_increase, "5% every 3 years", (500, 3)),
+        (measures.parse_shares, "7.5股", 750),
+        (measures.parse_shares, "0", 0),
+        *(
+            (measures.parse_rent_increase, text, (0, 2, 500_00))
+            for text in ("每两年递增500元", "每2年500元", "500元/2年")
+        ),
+        (measures.parse_rent_increase, "每年增加0.1万元", (0, 1, 1000_00)),
         *((lambda text: collective_words.kind(text, ""), *one) for one in KINDS.items()),
         (collective_words.found, "协商（未经招标）", "agreed"),
         *((collective_words.households, text, False) for text in ("非家庭承包", "家庭农场租赁")),
@@ -132,17 +138,26 @@ def test_what_is_clear_is_read(read, text, meant):
 @pytest.mark.parametrize(
     ("read", "text"),
     [
-        *((measures.area, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
+        *((measures.parse_asset_area, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
         *((fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
-        *((measures.rise, text) for text in ("0.05", "每隔一年5%", "每两三年5%", "第三年起3%", "每年3%-5%", "每月1%")),
-        (measures.stake, "-1"),
-        *((measures.any_rise, text) for text in ("每两三年500元", "每月100元", "每年500")),
+        *(
+            (measures.parse_percent_increase, text)
+            for text in ("0.05", "每隔一年5%", "每两三年5%", "第三年起3%", "每年3%-5%", "每月1%")
+        ),
+        (measures.parse_shares, "-1"),
+        *((measures.parse_rent_increase, text) for text in ("每两三年500元", "每月100元", "每年500")),
         *((collective_words.found, text) for text in ("非公开招标", "未通过平台")),
-        (lambda text: measures.yearly(text, "租金"), "1500"),
-        (lambda text: measures.yearly(text, "租金（元/亩/年）"), "800"),
-        (lambda text: measures.yearly(text, "年租金（万元/亩）"), "0.8"),
-        *((lambda text: measures.yearly(text, "租金"), text) for text in ("45000元/3年", "9000/三个月", "800/两年")),
-        *((lambda head: measures.yearly("45000", head), head) for head in ("五年租金", "租金（月付）", "月租金/年")),
+        (lambda text: measures.parse_yearly_rent(text, "租金"), "1500"),
+        (lambda text: measures.parse_yearly_rent(text, "租金（元/亩/年）"), "800"),
+        (lambda text: measures.parse_yearly_rent(text, "年租金（万元/亩）"), "0.8"),
+        *(
+            (lambda text: measures.parse_yearly_rent(text, "租金"), text)
+            for text in ("45000元/3年", "9000/三个月", "800/两年")
+        ),
+        *(
+            (lambda head: measures.parse_yearly_rent("45000", head), head)
+            for head in ("五年租金", "租金（月付）", "月租金/年")
+        ),
     ],
 )
 def test_what_could_mean_two_things_is_refused(read, text):
@@ -151,8 +166,8 @@ def test_what_could_mean_two_things_is_refused(read, text):
 
 
 @pytest.mark.parametrize(
-    ("reason", "ground"), [*((one, "证明") for one in law.NO_ENDS), ("charter", "第 5 条：外嫁女")]
+    ("reason", "ground"), [*((one, "证明") for one in law.UNLAWFUL_END_REASONS), ("charter", "第 5 条：外嫁女")]
 )
 def test_a_reason_that_the_law_forbids_ends_no_membership(reason, ground):
     with pytest.raises(Refusal, match="第 8、18 条"):
-        law.need_lawful_end(reason, ground)
+        law.require_lawful_end_reason(reason, ground)

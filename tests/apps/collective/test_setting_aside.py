@@ -42,7 +42,7 @@ def read(row):
 
 def dues(row):
     row.refresh_from_db()
-    return [one.fen // 100 for one in queries.dues(row)]
+    return [one.fen // 100 for one in queries.list_contract_instalments(row)]
 
 
 def test_a_wrong_last_day_is_put_right_in_public_and_can_be_taken_back(coop, send):
@@ -64,8 +64,8 @@ def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(c
         held.save_with_entry(row, "contract_ended", was="2028-12-31")
     coop.lease("2027-07-01", "2029-06-30", of=list(row.assets.all()), tenant="新租户")
     with pytest.raises(Refusal, match="2027年7月1日起已经租给新租户"):
-        contracts.end(contract=row, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))
-    contracts.end(contract=row, on=iso("2027-06-30"), why="写错了", **at("2026-09-01"))
+        contracts.terminate_contract(contract=row, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))
+    contracts.terminate_contract(contract=row, on=iso("2027-06-30"), why="写错了", **at("2026-09-01"))
     assert (row.ends_on, row.agreed_until) == (iso("2027-06-30"), iso("2028-12-31"))
 
 
@@ -81,7 +81,9 @@ def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop
     assert send(row, "counter", line=row.thread.money.get(kind="rent").uuid, why="记错了") == 422
     coop.lease("2026-07-01", "2027-06-30", of=list(row.assets.all()))
     with pytest.raises(Refusal, match="经会议减免"):
-        settling.call_off(contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **at("2026-06-15"))
+        settling.cancel_contract_before_start(
+            contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **at("2026-06-15")
+        )
 
 
 def test_one_transfer_pays_several_periods(coop, send):
@@ -89,7 +91,7 @@ def test_one_transfer_pays_several_periods(coop, send):
     assert send(row, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
     assert send(row, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
     assert send(row, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
-    assert list(queries.paid(row).values()) == [3000_00, 3000_00, 3000_00, 1000_00]
+    assert list(queries.get_rent_paid(row).values()) == [3000_00, 3000_00, 3000_00, 1000_00]
 
 
 def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
@@ -99,7 +101,7 @@ def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
     assert send(row, "arrears", fen="5000", why="旧账第 3 页") == 302
     assert "欠 5,000.00 元（算到2026年5月15日）；2026年1月10日以前的没有记在这里，旧账转来欠租 5,000.00 元" in read(row)
     with pytest.raises(Refusal, match="经会议减免"):
-        settling.set_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
+        settling.set_old_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
     assert send(row, "rent", due="2026-01-09", on="2026-06-15") == 302
     assert row.next_due == iso("2026-07-01")
 
@@ -121,13 +123,13 @@ def test_the_preview_reads_a_rise_by_a_sum_back(village, keeper):
 
 
 def draft(row, kind, **facts):
-    amendments.draft(contract=row, kind=kind, why="受灾", **facts, **acting(160))
-    return queries.pending_amendment(row)
+    amendments.draft_amendment(contract=row, kind=kind, why="受灾", **facts, **acting(160))
+    return queries.find_pending_amendment(row)
 
 
 def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(village, keeper):
     row = village.earlier("Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1))
-    second = list(queries.dues(row))[1].day
+    second = list(queries.list_contract_instalments(row))[1].day
     with pytest.raises(Refusal, match=r"只有 18,000\.00"):
         draft(row, "remission", first=second, fen=18_000_01)
     remission = draft(row, "remission", first=second, fen=7000_00)
@@ -137,17 +139,17 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
     resolution = village.decide(remission)
     assert dues(row) == [6000, 0, 5000, 6000]
     assert "会议减免过 7,000.00 元" in read(row)
-    floor.revoke(number=resolution, reason="重议", **acting())
+    floor.revoke_resolution(number=resolution, reason="重议", **acting())
     assert dues(row) == [6000] * 4
 
 
 def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
     row = village.earlier("Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1))
-    second, longer = list(queries.dues(row))[1].day, row.ends_on.replace(year=row.ends_on.year + 4)
+    second, longer = list(queries.list_contract_instalments(row))[1].day, row.ends_on.replace(year=row.ends_on.year + 4)
     assert dues(row) == [12_000, 12_500, 13_000]
     resolution = village.decide(draft(row, "terms", first=second, fen=9000_00, ends_on=longer))
     assert dues(row) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
-    floor.revoke(number=resolution, reason="重议", **acting())
+    floor.revoke_resolution(number=resolution, reason="重议", **acting())
     assert dues(row) == [12_000, 12_500, 13_000]
 
 

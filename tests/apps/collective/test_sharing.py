@@ -26,5 +26,5 @@ from mulin.apps.collective.rules import sharing
     ],
 )
 def test_portions_are_rounded_down_and_the_rest_goes_by_remainders(fen, stakes, portions, left_over):
-    assert sharing.share_out(fen, stakes) == portions
-    assert sharing.left_over(fen, stakes) == left_over
+    assert sharing.apportion_by_stakes(fen, stakes) == portions
+    assert sharing.count_leftover_fen(fen, stakes) == left_over

@@ -26,7 +26,7 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     undoing.undo(village.source, **acting())
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
     assert Asset.objects.get(code="Z04").fen == 92_500_00
-    assets.answer(books=village.books, assets=[gone], state="gone", note="拆了", **acting())
+    assets.set_asset_state(books=village.books, assets=[gone], state="gone", note="拆了", **acting())
     assert village.bring("assets", ASSETS).same == 10
 
 

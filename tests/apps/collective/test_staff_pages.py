@@ -28,7 +28,7 @@ def test_a_contract_names_its_next_step(village, keeper):
     assert next_step(row) == "登记签订"
     sign(row)
     assert next_step(row) == "登记租金"
-    deciding.propose(row=other, procedure="member_assembly", **acting())
+    deciding.propose_to_meeting(row=other, procedure="member_assembly", **acting())
     assert next_step(other) == "查看会议"
 
 
@@ -41,7 +41,7 @@ def test_the_public_gets_no_action(village):
 def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(village, keeper):
     late = village.earlier("Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100))
     village.earlier("Z02", tenant="按时户", starts_on=day(380), months=12)
-    contracts.pay(contract=late, due=late.next_due, fen=2000_50, on=day(), **acting())
+    contracts.record_rent_payment(contract=late, due=late.next_due, fen=2000_50, on=day(), **acting())
     (row,) = read_rows(keeper.get(address(village, "contracts"), {"due": "late"}).text)
     assert (row[1], row[2], row[-1]) == ("履行中", "欠租户", "9,999.50 元")
     assert keeper.get(address(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(",9999.5\r\n")
@@ -73,7 +73,7 @@ def test_the_export_of_members_is_logged_and_holds_no_account(village, keeper):
 
 def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper):
     assert read_filled_button(keeper.get(address(village, "desk")).text)[0] == "公布账目"
-    row = statements.of_account(books=village.books, first=day(9), last=day(), **acting())
+    row = statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
     button = read_filled_button(keeper.get(address(village, "desk")).text)
     assert button == ("登记张贴", f"/statements/{row.thread.number}/?do=post")
 
@@ -81,7 +81,7 @@ def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper)
 def test_no_list_sends_a_query_per_row(village, keeper):
     for code in ("Z01", "Z02", "Z03", "Z05"):
         row = village.earlier(code, counts_from=day(200))
-        contracts.pay(contract=row, due=row.next_due, fen=100, on=day(), **acting())
+        contracts.record_rent_payment(contract=row, due=row.next_due, fen=100, on=day(), **acting())
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():
             assert keeper.get(address(village, name)).status_code == 200

@@ -33,7 +33,7 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
 
 
 def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
-    books.set_rule(starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **at(OPENED))
+    books.create_local_rule(starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **at(OPENED))
     for first, hung, objections in (
         ("2026-01-01", "2026-04-09", "2026-04-24"),
         ("2026-01-02", "2026-04-10", "2026-04-17"),
@@ -44,9 +44,9 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
     with pytest.raises(Refusal, match="最早从今天"):
-        books.set_rule(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
+        books.create_local_rule(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
     for day, large_days in (("2026-06-01", 9), ("2026-03-01", 7), ("2026-03-01", 8)):
-        books.set_rule(starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01"))
+        books.create_local_rule(starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01"))
     days = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
     assert {day: LocalRule.get_in_force(iso(day)).large_days for day in days} == days
     usual = LocalRule.get_in_force(iso("2026-02-28"))
@@ -67,7 +67,7 @@ def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
 
 def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(coop):
     for months, day, owed in ((1, "2026-02-10", "2026-02-28"), (3, "2026-08-10", "2026-03-31")):
-        books.set_months(books=coop.books, months=months, **at(day))
+        books.set_posting_interval(books=coop.books, months=months, **at(day))
         assert coop.books.next_on == iso(owed)
 
 
@@ -77,16 +77,16 @@ def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
     row = coop.statement("2026-04-01", "2026-06-30", on="2026-07-02")
     for kind, fen, day in (("subsidy", 50_00, "2026-02-01"), ("tax", 6_00, "2026-06-30"), ("tax", 7, "2026-07-01")):
         coop.record(kind, fen, day)
-    assert [line.fen for line in queries.stated(row)] == [20, 4000]
-    assert [line.fen for line in queries.corrections(row)] == [50_00, 6_00]
-    assert "更正以后还剩 84.21 元" in repr(paper.account(row, iso("2026-07-03"), ""))
+    assert [line.fen for line in queries.list_statement_lines(row)] == [20, 4000]
+    assert [line.fen for line in queries.list_statement_corrections(row)] == [50_00, 6_00]
+    assert "更正以后还剩 84.21 元" in repr(paper.build_account_notice(row, iso("2026-07-03"), ""))
 
 
 def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
     line = coop.record("opening", 100_00, OPENED)
     with pytest.raises(Refusal, match="已经记过了"):
         coop.record("opening", 200_00, OPENED)
-    books.counter(books=coop.books, line=line, why="记错了", **at(OPENED))
+    books.reverse_money_line(books=coop.books, line=line, why="记错了", **at(OPENED))
     coop.record("opening", 200_00, OPENED)
     assert json.loads(coop.statement(OPENED, OPENED, on=OPENED).content)["closing"] == 200_00
 
@@ -94,5 +94,5 @@ def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
 def test_the_list_of_members_adds_up_the_shares_of_its_day(coop):
     for name, shares, since in (("荷大", 1000, OPENED), ("荷二", 750, "2026-03-01"), ("荷三", 500, "2026-03-02")):
         coop.member(name, shares, since)
-    row = statements.of_members(books=coop.books, **at("2026-03-01"))
-    assert "成员 2 人，共 17.5 股" in repr(paper.members(row, iso("2026-03-01"), ""))
+    row = statements.create_member_statement(books=coop.books, **at("2026-03-01"))
+    assert "成员 2 人，共 17.5 股" in repr(paper.build_member_list_notice(row, iso("2026-03-01"), ""))

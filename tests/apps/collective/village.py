@@ -68,7 +68,7 @@ class Village:
         self.doer = group(self.place, f"{code}:company", "unit", f"{name}实业公司")
         self.books = books.open_books(place=self.place, kind="collective", name=f"{name}合作社", **how)
         self.bring("assets", ASSETS, ago=200)
-        books.record(
+        books.record_income_and_spending(
             books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **how
         )
         born = {
@@ -85,7 +85,7 @@ class Village:
             who: Stake(person=self.people[who], name=who, shares=shares, starts_on=day(900), why="股改")
             for who, (_year, _door, shares) in born.items()
         }
-        members.admit(books=self.books, rows=list(self.stakes.values()), **how)
+        members.admit_members(books=self.books, rows=list(self.stakes.values()), **how)
 
     def bring(self, kind: str, data: str | bytes, ago: int = 0):
         data = data.encode() if isinstance(data, str) else data
@@ -98,10 +98,10 @@ class Village:
 
     def write(self, asset: str, ago: int = 150, years: int = 3, **terms: Any) -> Contract:
         terms = {"tenant": "荷香商店", "starts_on": day(100), "yearly": 12_000_00, "months": 3, **terms}
-        row = Contract(**{"ends_on": rent.last_day(terms["starts_on"], years), **terms})
-        return contracts.write(books=self.books, contracts=[(row, [self.books.assets.get(code=asset)])], **acting(ago))[
-            0
-        ]
+        row = Contract(**{"ends_on": rent.compute_term_end(terms["starts_on"], years), **terms})
+        return contracts.create_contracts(
+            books=self.books, contracts=[(row, [self.books.assets.get(code=asset)])], **acting(ago)
+        )[0]
 
     def earlier(self, asset: str, **terms: Any) -> Contract:
         return self.write(asset, ground="before", **{"starts_on": day(400), "counts_from": day(), **terms})
@@ -109,7 +109,7 @@ class Village:
     def sit(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
         how = acting(ago + 16)
-        number = deciding.propose(row=row, procedure=procedure, **how).thread.number
+        number = deciding.propose_to_meeting(row=row, procedure=procedure, **how).thread.number
         starts_at: datetime = acting(ago)["now"]
         owners = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
         meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owners, **how)
@@ -127,24 +127,24 @@ class Village:
         if aside:
             meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **how)
         area = {"area": 300, "area_yes": 300} if procedure == "owners_major" else {}
-        return self.resolve(how, list(seats.values()), text or motions.word_motion(row), **area)
+        return self.resolve(how, list(seats.values()), text or motions.format_draft_motion(row), **area)
 
     def resolve(self, how: dict[str, Any], seats: list[Any], text: str, **area: int) -> str:
-        motion = floor.move(item=1, text=text, mover=seats[0], **how).uuid
-        floor.second(motion=motion, seat=seats[1], **how)
+        motion = floor.propose_motion(item=1, text=text, mover=seats[0], **how).uuid
+        floor.second_motion(motion=motion, seat=seats[1], **how)
         floor.close_debate(motion=motion, **how)
-        floor.count(motion=motion, counts=[ChannelCount("hand", len(seats), 0, 0, **area)], **how)
-        number = floor.resolve(motion=motion, **how).thread.number
+        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats), 0, 0, **area)], **how)
+        number = floor.create_resolution(motion=motion, **how).thread.number
         meetings.record_item_result(order=1, text="通过", **how)
         meetings.close_meeting(**how)
         after = how | {"number": number}
-        floor.set_duty(owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **after)
-        floor.post(where="公开栏", **after)
-        floor.put_in_force(**after | {"now": how["now"] + timedelta(days=20)})
+        floor.add_duty(owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **after)
+        floor.post_resolution(where="公开栏", **after)
+        floor.put_resolution_in_force(**after | {"now": how["now"] + timedelta(days=20)})
         return number
 
 
 def sign(row: Contract, **more: Any) -> None:
-    contracts.sign(
+    contracts.sign_contract(
         contract=row, **{"signed_on": day(110), "starts_on": row.starts_on, "paper": PAPER, **acting(), **more}
     )

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from django.utils import timezone
 
 from mulin.apps.culture.actions import places, planning, rolls, signing
-from mulin.apps.culture.actions.planning import Seats, When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import search
@@ -47,10 +47,10 @@ class Class:
 
     def __init__(self, place, *, day=0, by=SYSTEM, kind="course", dates=1, helpers=0, seats=None, kept=0, **more):
         self.day, self.by = day, by
-        where, words = more.pop("room", None), more.pop("words", Words("手机课"))
-        when = [When(at(day + 3 + n, 9), at(day + 3 + n, 11), where, "二楼", helpers) for n in range(dates)]
-        window = Seats(seats, kept, at(day + 1, 17), "活到老，学到老") if seats else None
-        made = planning.announce(
+        where, words = more.pop("room", None), more.pop("words", ActivityDescription("手机课"))
+        when = [OccasionPlan(at(day + 3 + n, 9), at(day + 3 + n, 11), where, "二楼", helpers) for n in range(dates)]
+        window = PlaceSettings(seats, kept, at(day + 1, 17), "活到老，学到老") if seats else None
+        made = planning.announce_activity(
             kind=kind, words=words, place=place, when=when, seats=window, by=by, now=at(day, 8), **more
         )
         self.number = made.number
@@ -63,17 +63,19 @@ class Class:
         return {"number": self.number, "by": by or self.by, "now": at(self.day + days, hour)}
 
     def sign(self, *people) -> list[str]:
-        return signing.sign_up_all(parties=[one if isinstance(one, list) else [one] for one in people], **self.how())
+        return signing.sign_up_parties(
+            parties=[one if isinstance(one, list) else [one] for one in people], **self.how()
+        )
 
     def close(self) -> Class:
-        places.advance(now=at(self.day + 1, 17))
+        places.advance_due_lotteries(now=at(self.day + 1, 17))
         return self
 
     def draw(self) -> Class:
         night = at(self.day + 2, 0.1)
         self.close()
         record_missing_daily_checksums(to_local_date(night), now=night)
-        places.advance(now=night)
+        places.advance_due_lotteries(now=night)
         return self
 
     def standing(self, state: str) -> list:
@@ -81,4 +83,4 @@ class Class:
         return list(rows.select_related("person").order_by("rank", "pk"))
 
     def roll(self, came, order=1, **more):
-        return rolls.take(order=order, came=came, **self.how(2 + order, 12, more.pop("by", None)), **more)
+        return rolls.record_attendance(order=order, came=came, **self.how(2 + order, 12, more.pop("by", None)), **more)

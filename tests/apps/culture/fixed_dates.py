@@ -7,7 +7,7 @@ from itertools import count
 from typing import Any
 
 from mulin.apps.culture.actions import planning
-from mulin.apps.culture.actions.planning import When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Facility
@@ -26,14 +26,14 @@ def add_room(name: str, seats: int | None = None, starts_on: str = "2020-01-01",
     )
 
 
-def when(starts: str, minutes: int = 120, room: Facility | None = None, helpers: int = 0) -> When:
-    return When(moment(starts), moment(starts) + timedelta(minutes=minutes), room, "二楼", helpers)
+def when(starts: str, minutes: int = 120, room: Facility | None = None, helpers: int = 0) -> OccasionPlan:
+    return OccasionPlan(moment(starts), moment(starts) + timedelta(minutes=minutes), room, "二楼", helpers)
 
 
-def announce(world: World, *dates: str | When, now: str = NOW, **more: Any) -> Activity:
-    usual = {"kind": "course", "words": Words("手机课"), "place": world.gh, "by": SYSTEM}
+def announce(world: World, *dates: str | OccasionPlan, now: str = NOW, **more: Any) -> Activity:
+    usual = {"kind": "course", "words": ActivityDescription("手机课"), "place": world.gh, "by": SYSTEM}
     wanted = [when(one) if isinstance(one, str) else one for one in dates]
-    return planning.announce(when=wanted, now=moment(now), **usual | more)
+    return planning.announce_activity(when=wanted, now=moment(now), **usual | more)
 
 
 def on(activity: Activity, now: str = NOW) -> dict[str, Any]:

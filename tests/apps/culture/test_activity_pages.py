@@ -9,7 +9,7 @@ from django.utils import timezone
 from icalendar import Calendar
 
 from mulin.apps.culture.actions import dates, lessons, places
-from mulin.apps.culture.actions.planning import When
+from mulin.apps.culture.actions.planning import OccasionPlan
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
@@ -45,7 +45,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     assert desk.get(f"{keep}slip.pdf?{slip.partition('?')[2]}").content.startswith(b"%PDF")
     with time_machine.travel(at(6, 12)):
         desk, roll = signed_in("gh-colleague", "worker", world.gh), f"{keep}1/"
-        places.advance(now=timezone.now())
+        places.advance_due_lotteries(now=timezone.now())
         sent = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
         assert "还没有标到没到：小宝" in desk.post(roll, sent).text
         assert desk.post(roll, sent | {"rest": "on"}).status_code == 302
@@ -99,7 +99,7 @@ def test_a_subscribed_calendar_follows_a_move(world):
         return str(found["uid"]), found["sequence"], found["dtstart"].dt
 
     uid, sequence, _starts = event()
-    dates.move(order=1, to=When(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1))
+    dates.move_occasion(order=1, to=OccasionPlan(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1))
     assert event()[::2] == (uid, at(5, 14))
     assert event()[1] > sequence
     month = f"{to_local_date(Occasion.objects.get().starts_at):%Y-%m}"
@@ -111,11 +111,13 @@ def test_a_subscribed_calendar_follows_a_move(world):
 def test_a_course_leads_to_its_published_lessons(world):
     course, how = Class(world.gh), {"by": world.worker, "now": at(0, 9)}
     shown, _draft = (
-        lessons.begin(words=lessons.Words(title, "先开机。", course=course.row), place=world.gh, **how).number
+        lessons.create_lesson(
+            words=lessons.LessonContent(title, "先开机。", course=course.row), place=world.gh, **how
+        ).number
         for title in ("怎么发语音", "还没写完的")
     )
-    lessons.send(number=shown, **how)
-    lessons.publish(number=shown, **how | {"by": world.clerk})
+    lessons.submit_lesson_for_review(number=shown, **how)
+    lessons.publish_lesson(number=shown, **how | {"by": world.clerk})
     page = Client().get(f"/activities/{course.number}/").text
     assert f'href="/lessons/{shown}/"' in page
     assert "还没写完的" not in page

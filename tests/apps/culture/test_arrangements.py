@@ -9,7 +9,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.culture.actions import dates, places, planning, signing
-from mulin.apps.culture.actions.planning import When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
@@ -48,8 +48,8 @@ def tasks(world, now=None) -> list[str]:
 
 def change(hall, hour: float, **facts) -> None:
     hall.refresh_from_db()
-    said = facilities.Facts(**{name: getattr(hall, name) for name in facilities.EDITED})
-    facilities.change_facility(facility=hall, said=replace(said, **facts), by=SYSTEM, now=at(0, hour))
+    said = facilities.FacilityDetails(**{name: getattr(hall, name) for name in facilities.EDITABLE_FIELDS})
+    facilities.update_facility(facility=hall, said=replace(said, **facts), by=SYSTEM, now=at(0, hour))
 
 
 def test_a_closed_room_is_said_once_and_so_is_that_it_is_open_again(world, hall, course):
@@ -69,8 +69,11 @@ def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, cours
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
     for order, left in ((1, ["手机课 · 场地已停用"]), (2, [])):
         tasks(world)
-        dates.move(
-            order=order, to=When(at(2 + order, 9), at(2 + order, 11), spot="东门"), why="换地方", **course.how(0, 11)
+        dates.move_occasion(
+            order=order,
+            to=OccasionPlan(at(2 + order, 9), at(2 + order, 11), spot="东门"),
+            why="换地方",
+            **course.how(0, 11),
         )
         assert tasks(world) == left
     assert CLOSED not in waiting_for(world.wang, at(0, 12))
@@ -107,7 +110,7 @@ def test_who_might_find_the_door_locked_is_warned_once_and_hears_when_it_is_open
 
 def test_a_smaller_room_is_news_only_when_those_with_a_place_do_not_fit(world, hall):
     course = Class(world.gh, room=hall, seats=3)
-    signing.sign_up(party=[world.wang, world.li], **course.how())
+    signing.sign_up_party(party=[world.wang, world.li], **course.how())
     SignUp.objects.update(state=SignUp.State.IN)
     change(hall, 9.5, capacity=2)
     assert tasks(world, at(0, 9.5)) == ["手机课 · 场地坐不下"]
@@ -134,8 +137,8 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
 
 def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     course = Class(world.gh, seats=3)
-    signing.sign_up(party=[world.wang, world.li], **course.how())
-    places.change(places=1, kept=0, **course.how())
+    signing.sign_up_party(party=[world.wang, world.li], **course.how())
+    places.change_place_counts(places=1, kept=0, **course.how())
     assert tasks(world) == ["手机课 · 名额少于一起报名的人数"]
     assert "请分开报名" in waiting_for(world.li, at(0, 11))[0]
 
@@ -179,8 +182,8 @@ def test_a_quiet_check_asks_the_same_number_of_queries_however_much_is_arranged(
 
 @pytest.mark.parametrize("step", ["move", "cancel"])
 def test_changing_the_date_of_a_festival_alone_names_the_parts_that_stay(world, step):
-    festival = Class(world.gh, kind="festival", dates=2, words=Words("睦邻节"))
-    Class(world.gh, kind="outing", parent=festival.row, words=Words("百家宴"))
+    festival = Class(world.gh, kind="festival", dates=2, words=ActivityDescription("睦邻节"))
+    Class(world.gh, kind="outing", parent=festival.row, words=ActivityDescription("百家宴"))
     worker = signed_in("gh-worker", "worker", world.gh)
     first, second = (worker.get(f"/desk/activities/{festival.number}/{n}/?do={step}").text for n in (1, 2))
     assert "整天改期或取消" in first
@@ -192,7 +195,7 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     course.sign(world.wang)
 
     def name_leader(name):
-        planning.describe(words=Words("手机课"), leader=GuestDetails(name), **course.how(0, 11))
+        planning.update_activity(words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.how(0, 11))
 
     record_departure(person=world.li, by=world.worker, now=at(0, 10))
     name_leader("马兰")
@@ -205,8 +208,8 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
 @pytest.fixture
 def fair(world):
     """A festival on the third day and its banquet, for which one neighbour has signed up."""
-    festival = Class(world.gh, kind="festival", words=Words("睦邻节"))
-    banquet = Class(world.gh, kind="outing", parent=festival.row, words=Words("百家宴"))
+    festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
+    banquet = Class(world.gh, kind="outing", parent=festival.row, words=ActivityDescription("百家宴"))
     banquet.sign(world.wang)
     return festival, banquet
 
@@ -215,7 +218,9 @@ LEFT = "百家宴 · 所属的活动那天不办了，这一项还没有跟着�
 
 
 def move_to(activity, day: int, hour: float = 9) -> None:
-    dates.move(order=1, to=When(at(day, hour), at(day, 11), None, "二楼"), why="下雨", **activity.how(0, 10))
+    dates.move_occasion(
+        order=1, to=OccasionPlan(at(day, hour), at(day, 11), None, "二楼"), why="下雨", **activity.how(0, 10)
+    )
 
 
 def name_day(days: int) -> str:
@@ -244,7 +249,7 @@ def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     move_to(banquet, 10)
     assert tasks(world, at(0, 12)) == []
     assert ["改在" in text for text in ring(world.wang, at(0, 12))] == [True]
-    dates.change_day(day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13))
+    dates.move_or_cancel_day(day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13))
     assert tasks(world, at(0, 14)) == []
 
 
@@ -252,5 +257,5 @@ def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(wo
     festival, banquet = fair
     move_to(festival, 10)
     move_to(banquet, 3, hour=10)
-    Class(world.gh, day=1, kind="outing", parent=festival.row, words=Words("彩排"))
+    Class(world.gh, day=1, kind="outing", parent=festival.row, words=ActivityDescription("彩排"))
     assert tasks(world, at(1, 9)) == []

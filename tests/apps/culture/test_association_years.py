@@ -20,8 +20,8 @@ EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01
 
 
 def found(world: World, now: str = "2026-03-01 07:00", name: str = "桂花合唱团") -> Association:
-    about = actions.About(name, "culture", "leisure", "唱歌")
-    return actions.found(about=about, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
+    about = actions.AssociationProfile(name, "culture", "leisure", "唱歌")
+    return actions.found_association(about=about, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
 
 
 def test_dates_count_from_new_year_to_new_year(world: World) -> None:
@@ -30,7 +30,7 @@ def test_dates_count_from_new_year_to_new_year(world: World) -> None:
     for starts, minutes, came in zip(EDGES, (10, 20, 40, 80), (1, 2, 4, 8), strict=True):
         one = record(practice, starts, minutes, came=came)
         Presence.objects.bulk_create(Presence(occasion=one, person=who, helped=True) for who in (world.wang, world.li))
-    year = queries.counted(choir, 2027, day("2028-02-01"))
+    year = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
     assert (year.held, year.minutes, year.came, year.people, year.helped_minutes) == (2, 60, 6, 2, 120)
 
 
@@ -40,7 +40,7 @@ def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(
         sums.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
         sums.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
     money.record_money_lines(choir.thread, sums, by=world.worker, now=moment("2028-02-01"))
-    year = queries.counted(choir, 2027, day("2028-02-01"))
+    year = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
     assert (year.fen_before, year.fen_in, year.fen_out) == (990, 6000, 60)
 
 
@@ -54,12 +54,14 @@ def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
     )
     for who, left in ((people[5], "2027-12-31"), (people[6], "2028-01-01")):
         Person.objects.filter(pk=who.pk).update(left_on=left)
-    assert [queries.counted(choir, 2027, day(today)).members for today in ("2027-12-30", "2028-02-01")] == [6, 5]
-    assert queries.members(choir).count() == 3
+    assert [
+        queries.compute_annual_figures(choir, 2027, day(today)).members for today in ("2027-12-30", "2028-02-01")
+    ] == [6, 5]
+    assert queries.list_current_memberships(choir).count() == 3
 
 
 def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
-    year = queries.Year(10, 2, 92, 12, 3, 93, fen_before=100_00, fen_in=30_50, fen_out=200_00)
+    year = queries.AnnualFigures(10, 2, 92, 12, 3, 93, fen_before=100_00, fen_in=30_50, fen_out=200_00)
     assert dict(year.lines) == {
         "成员人数": "10",
         "活动次数": "2",
@@ -79,23 +81,29 @@ def test_an_active_association_entered_before_july_owes_its_account_by_the_end_o
     june, july = found(world, "2026-06-30 23:59"), found(world, "2026-07-01 00:00", "桂花舞蹈队")
     assert due_days(world, "culture.account", "2027-01-01 00:00") == []
     Association.objects.update(state=filing.FILED)
-    assert [queries.owes(row, 2026) for row in queries.rows().order_by("pk")] == [True, False]
-    assert list(Association.objects.filter(queries.owing(2026))) == [june]
-    assert set(Association.objects.filter(queries.owing(2027))) == {june, july}
-    actions.post(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
+    assert [queries.owes_annual_account(row, 2026) for row in queries.get_association_queryset().order_by("pk")] == [
+        True,
+        False,
+    ]
+    assert list(Association.objects.filter(queries.build_owes_account_filter(2026))) == [june]
+    assert set(Association.objects.filter(queries.build_owes_account_filter(2027))) == {june, july}
+    actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
     assert YearAccount.objects.get().whole is False
     assert [due_days(world, "culture.account", now) for now in ("2026-12-31 23:59", "2027-01-01")] == [
         [],
         ["2027-03-31"],
     ]
-    actions.post(number=june.number, year=2026, by=world.worker, now=moment("2027-01-01 00:00"))
+    actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2027-01-01 00:00"))
     assert YearAccount.objects.values_list("whole", "posted_on").get() == (True, day("2027-01-01"))
     assert due_days(world, "culture.account", "2027-01-01") == []
 
 
 def test_only_years_from_its_first_to_this_one_are_posted(world: World) -> None:
     how = {"number": found(world, "2026-01-01 00:00").number, "by": world.worker, "now": moment("2027-01-01 00:00")}
-    assert [year for year in range(2025, 2029) if not refusal_of(actions.post, year=year, **how)] == [2026, 2027]
+    assert [year for year in range(2025, 2029) if not refusal_of(actions.post_annual_account, year=year, **how)] == [
+        2026,
+        2027,
+    ]
 
 
 def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
@@ -109,18 +117,23 @@ def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
         )
     ]
     days = ("2026-12-31", "2027-01-01", "2027-02-28", "2027-03-01", "2027-04-01")
-    assert [queries.terms("filed", day(on), rules).members for on in days] == [10, 6, 6, 8, 8]
+    assert [queries.get_filing_requirements("filed", day(on), rules).members for on in days] == [10, 6, 6, 8, 8]
 
 
 def test_filing_lies_not_in_the_future_and_registering_not_before_filing(world: World) -> None:
     how = {"number": found(world).number, "by": world.clerk, "now": moment("2026-04-10 00:00")}
     for step in ("filed", "registered"):
-        actions.set_terms(
-            step=step, terms=filing.Terms(day("2026-01-01"), 1, 0, (), "办法"), by=how["by"], now=how["now"]
+        actions.set_filing_requirements(
+            step=step,
+            terms=filing.FilingRequirements(day("2026-01-01"), 1, 0, (), "办法"),
+            by=how["by"],
+            now=how["now"],
         )
 
     def file(step: str, on: str) -> str:
-        return refusal_of(actions.file, step=step, papers=(), on=day(on), code="50000000000000000T", **how)
+        return refusal_of(
+            actions.record_association_filing, step=step, papers=(), on=day(on), code="50000000000000000T", **how
+        )
 
     assert [file("filed", "2026-04-11"), file("filed", "2026-04-10")] == ["这一天还没到。办好了以后再记。", ""]
     assert [file("registered", "2026-04-09"), file("registered", "2026-04-10")] == ["登记的日子不能比备案早。", ""]

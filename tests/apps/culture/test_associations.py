@@ -11,7 +11,7 @@ from django.http import Http404
 from django.test import Client
 
 from mulin.apps.culture.actions import associations as actions
-from mulin.apps.culture.actions.associations import About
+from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, YearAccount
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
@@ -26,9 +26,9 @@ from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
-CHOIR = About("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
-FILING, REGISTERING = filing.USUAL[filing.FILED], filing.USUAL[filing.REGISTERED]
-CODE = "51000000MJ0000001" + filing.check_sign("51000000MJ0000001")
+CHOIR = AssociationProfile("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
+FILING, REGISTERING = filing.DEFAULT_REQUIREMENTS[filing.FILED], filing.DEFAULT_REQUIREMENTS[filing.REGISTERED]
+CODE = "51000000MJ0000001" + filing.compute_credit_check_character("51000000MJ0000001")
 
 
 @pytest.fixture
@@ -38,7 +38,7 @@ def world(db: None) -> World:
 
 @pytest.fixture
 def choir(world: World) -> Association:
-    return actions.found(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
+    return actions.found_association(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
 
 
 def joined(world: World, row: Association, count: int) -> None:
@@ -47,12 +47,12 @@ def joined(world: World, row: Association, count: int) -> None:
     ]
     for one in Person.objects.bulk_create(people):
         search.index_person(one)
-    actions.admit(number=row.number, people=people, by=world.worker, now=NOON)
+    actions.add_association_members(number=row.number, people=people, by=world.worker, now=NOON)
 
 
 def filed(world: World, row: Association, **more: Any) -> None:
     said = {"step": filing.FILED, "papers": FILING.papers, "by": world.clerk, "now": NOON} | more
-    actions.file(number=row.number, **said)
+    actions.record_association_filing(number=row.number, **said)
 
 
 def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
@@ -63,9 +63,9 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
     leader: dict[str, Any] = {"number": choir.number, "by": Viewer("login:li", person=str(world.li.uuid)), "now": NOON}
     joined(world, choir, 8)
     with pytest.raises(Refusal, match=r"要有 10 人，名单上现在是 9 人.*本地做法"):
-        actions.apply(**leader)
+        actions.request_association_filing(**leader)
     joined(world, choir, 1)
-    actions.apply(**leader)
+    actions.request_association_filing(**leader)
     assert tasks(world.clerk)["culture.filing"] == date(2026, 3, 17)
     with pytest.raises(Http404):
         filed(world, choir, by=world.worker)
@@ -77,15 +77,19 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
     assert "culture.filing" not in tasks(world.clerk)
     assert "已在街道备案" in Notification.objects.get().text
     with pytest.raises(Refusal, match="要改请找街道"):
-        actions.describe(about=replace(CHOIR, name="另一个团"), **leader)
-    actions.stop(why="天冷", for_good=False, **leader)
-    actions.wake(**leader)
+        actions.update_association(about=replace(CHOIR, name="另一个团"), **leader)
+    actions.suspend_or_close_association(why="天冷", for_good=False, **leader)
+    actions.reactivate_association(**leader)
     assert Association.objects.get().state == filing.FILED
     with pytest.raises(Refusal, match="由街道办"):
-        actions.stop(number=choir.number, why="散了", for_good=True, by=world.worker, now=later(days=9))
-    actions.stop(number=choir.number, why="散了", for_good=True, by=world.clerk, now=later(days=9))
-    assert queries.posted(YearAccount.objects.get(whole=True)).members == 10
-    assert not queries.listed(world.worker, "list").exists()
+        actions.suspend_or_close_association(
+            number=choir.number, why="散了", for_good=True, by=world.worker, now=later(days=9)
+        )
+    actions.suspend_or_close_association(
+        number=choir.number, why="散了", for_good=True, by=world.clerk, now=later(days=9)
+    )
+    assert queries.parse_posted_figures(YearAccount.objects.get(whole=True)).members == 10
+    assert not queries.list_visible_associations(world.worker, "list").exists()
     assert not list(checks.run_integrity_checks())
     YearAccount.objects.update(figures="{}")
     Association.objects.update(state=filing.FILED)
@@ -110,8 +114,8 @@ def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world
 
 
 def test_local_terms_hold_from_their_day(world: World, choir: Association) -> None:
-    local = filing.Terms(date(2026, 3, 2), 1, 0, (), "区里的办法")
-    actions.set_terms(step=filing.FILED, terms=local, by=world.clerk, now=NOON)
+    local = filing.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
+    actions.set_filing_requirements(step=filing.FILED, terms=local, by=world.clerk, now=NOON)
     with pytest.raises(Refusal, match="10 人"):
         filed(world, choir, on=date(2026, 3, 1))
     filed(world, choir, papers=())
@@ -130,15 +134,17 @@ def test_local_terms_hold_from_their_day(world: World, choir: Association) -> No
 def test_a_committee_or_a_shop_is_refused_with_the_rule(world: World, name: str, founders: str) -> None:
     about = replace(CHOIR, name=name)
     with pytest.raises(Refusal, match=r"不算社团.*第二条"):
-        actions.found(about=about, founders=founders, place=world.street, leader=world.li, by=world.clerk, now=NOON)
+        actions.found_association(
+            about=about, founders=founders, place=world.street, leader=world.li, by=world.clerk, now=NOON
+        )
 
 
 def test_a_group_entered_before_is_taken_over_once(world: World) -> None:
     group = create_group(key="GH:choir", kind="association", name=CHOIR.name, place=world.gh, by=SYSTEM, now=NOON)
-    row = actions.found(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
+    row = actions.found_association(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
     assert row.group == group
     with pytest.raises(Refusal, match=row.number):
-        actions.found(about=CHOIR, place=world.gh, leader=world.wang, by=world.worker, now=NOON)
+        actions.found_association(about=CHOIR, place=world.gh, leader=world.wang, by=world.worker, now=NOON)
 
 
 def test_the_year_is_counted_posted_and_printed(world: World, choir: Association) -> None:
@@ -169,14 +175,16 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
     money.record_money_lines(thread, [spent, replace(spent, planned=True), replace(spent, day=date(2027, 1, 1))], **how)
     assert tasks(world.worker, 320)["culture.account"] == date(2027, 3, 31)
     for _twice in range(2):
-        actions.post(number=choir.number, year=2026, **how)
+        actions.post_annual_account(number=choir.number, year=2026, **how)
     assert choir.thread.entries.filter(verb="association_account").count() == 1
-    assert queries.posted(YearAccount.objects.get()) == queries.Year(10, 2, 180, 10, 2, 90, 0, 500_00, 70_00)
-    assert queries.counted(choir, 2027, date(2027, 2, 1)).fen_before == 430_00
+    assert queries.parse_posted_figures(YearAccount.objects.get()) == queries.AnnualFigures(
+        10, 2, 180, 10, 2, 90, 0, 500_00, 70_00
+    )
+    assert queries.compute_annual_figures(choir, 2027, date(2027, 2, 1)).fen_before == 430_00
     assert "culture.account" not in tasks(world.worker, 320)
     assert Client().get(f"/associations/{choir.number}/2026.pdf").content.startswith(b"%PDF")
     with pytest.raises(Refusal, match="还有 4 场"):
-        actions.stop(number=choir.number, why="歇歇", for_good=False, by=world.worker, now=NOON)
+        actions.suspend_or_close_association(number=choir.number, why="歇歇", for_good=False, by=world.worker, now=NOON)
 
 
 def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world: World, choir: Association) -> None:
@@ -185,12 +193,12 @@ def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world:
     assert refused.status_code == 422
     assert min(refused.text.count(name) for name in ("张无名", "赵没有")) > 1
     worker.post(keep, {"do": "admit", "names": "王桂芳，王桂芳"})
-    assert queries.members(choir).count() == 2
+    assert queries.list_current_memberships(choir).count() == 2
     assert "请先换一位" in worker.post(keep, {"do": "release", "member": world.li.uuid}).text
     worker.post(
         keep, {"do": "pay", "kind": "grant", "fen": "八百元", "day": "2026-03-02", "what": "扶持金", "key": "k"}
     )
-    assert queries.sums(choir).values_list("fen", "what").get() == (800_00, "扶持金")
+    assert queries.list_association_money(choir).values_list("fen", "what").get() == (800_00, "扶持金")
     assert signed_in("yx-worker", "worker", world.yx).get(keep).status_code == 404
     public = Client().get(f"/associations/{choir.number}/").text
     assert "李志强" in public
@@ -199,7 +207,9 @@ def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world:
 
 def test_her_number_leaves_the_page_with_her(world: World, choir: Association) -> None:
     world.li.phone = "13800001234"
-    actions.describe(number=choir.number, about=replace(CHOIR, phone="138 0000 1234"), by=world.worker, now=NOON)
+    actions.update_association(
+        number=choir.number, about=replace(CHOIR, phone="138 0000 1234"), by=world.worker, now=NOON
+    )
     part = personal_data.find_personal_data_store("associations")
     assert part
     assert part.erase(world.li, world.clerk, NOON).gone == 1

@@ -36,8 +36,8 @@ def worker(world):
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def scan(course, days=0, hour=9, **said) -> cardless.Receipt:
-    return cardless.sign_up(**STRANGER | said, **course.how(days, hour, ANONYMOUS))
+def scan(course, days=0, hour=9, **said) -> cardless.SignUpReceipt:
+    return cardless.sign_up_without_card(**STRANGER | said, **course.how(days, hour, ANONYMOUS))
 
 
 def flood(course, many, **more) -> None:
@@ -52,7 +52,7 @@ def states(course) -> list[str]:
 def answer(course, world, *answers, days=0, hour=10) -> None:
     rows = course.row.sign_ups.filter(unchecked=True).order_by("pk")
     chosen = {row.uuid: one for row, one in zip(rows, answers, strict=False) if one}
-    checking.check(answers=chosen, **course.how(days, hour, world.worker))
+    checking.resolve_unchecked_sign_ups(answers=chosen, **course.how(days, hour, world.worker))
 
 
 def tasks(world, now, *names) -> list[str]:
@@ -70,7 +70,7 @@ def read_form(response, action="") -> dict:
 
 
 def find_faults() -> list[Finding]:
-    return [one for one in checks._activities() if isinstance(one, Finding)]
+    return [one for one in checks._verify_activities() if isinstance(one, Finding)]
 
 
 def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
@@ -104,7 +104,7 @@ def test_a_typed_name_does_not_keep_the_resident_off_the_list_or_cost_her_the_pl
     receipt = scan(course, **WANG)
     (own,) = course.sign(world.wang)
     answer(course, world, world.wang)
-    cardless.give_back(receipt=receipt, **course.how(by=ANONYMOUS))
+    cardless.cancel_sign_up_by_receipt(receipt=receipt, **course.how(by=ANONYMOUS))
     assert (states(course), own != receipt.code) == (["double", "entered"], True)
 
 
@@ -142,7 +142,7 @@ def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     course.sign(world.wang, world.li)
     course.draw()
     assert states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
-    assert (len(lists.tickets(course.row)), find_faults()) == (4, [])
+    assert (len(lists.list_lottery_tickets(course.row)), find_faults()) == (4, [])
 
 
 def test_unchecked_sign_ups_cannot_fill_a_room(world):
@@ -158,9 +158,9 @@ def test_unchecked_sign_ups_cannot_fill_a_room(world):
 def test_the_next_pending_one_counts_when_an_unchecked_one_leaves(world):
     course = Class(world.gh, seats=4)
     first, second, _third = (scan(course, name=name) for name in NAMES[:3])
-    cardless.give_back(receipt=second, **course.how(by=ANONYMOUS))
+    cardless.cancel_sign_up_by_receipt(receipt=second, **course.how(by=ANONYMOUS))
     assert states(course) == ["entered", "gone", "pending"]
-    cardless.give_back(receipt=first, **course.how(by=ANONYMOUS))
+    cardless.cancel_sign_up_by_receipt(receipt=first, **course.how(by=ANONYMOUS))
     assert states(course) == ["gone", "gone", "entered"]
 
 
@@ -172,14 +172,14 @@ def test_who_is_confirmed_on_the_closing_day_joins_the_draw_and_a_latecomer_does
     answer(course, world, *["guest"] * 4, days=1, hour=20)
     course.draw()
     assert (sorted(states(course)[:3]), states(course)[3]) == (["in", "in", "waiting"], "waiting")
-    assert (len(lists.tickets(course.row)), find_faults()) == (3, [])
+    assert (len(lists.list_lottery_tickets(course.row)), find_faults()) == (3, [])
 
 
 def test_the_receipt_accepts_an_offered_place(world):
     course, phone = Class(world.gh, seats=2), Client()
     codes = course.sign(world.wang, world.li)
     receipt, url = scan(course.close(), days=1, hour=18), f"/activities/{course.number}/receipt/"
-    signing.give_back(code=codes[0], **course.how(2))
+    signing.cancel_sign_up(code=codes[0], **course.how(2))
     with time_machine.travel(at(2, 10)):
         assert "要这个名额" in phone.post(url, receipt._asdict(), follow=True).text
         phone.post(url, {"do": "accept", "code": receipt.code})
@@ -231,7 +231,7 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
     for said, shown in ((WANG, "说好了来帮忙"), (STRANGER, "等社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
         assert shown in phone.post(f"/activities/{festival.number}/help/", form | said, follow=True).text
-    signing.help_at(order=1, people=[world.li], **stall.how())
+    signing.sign_up_helpers(order=1, people=[world.li], **stall.how())
     answer(stall, world, world.wang, "guest")
     assert states(stall) == ["in", "full", "in"]
 
@@ -240,12 +240,12 @@ def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
     (leader,) = neighbours(world.door, 1)
     course = Class(world.gh, kind="shift", helpers=4, leader=leader)
     scan(course, order=1, **WANG)
-    signing.help_at(order=1, people=[world.li], **course.how())
+    signing.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll(list(SignUp.objects.all()), signed=True)
     assert tasks(world, at(3, 13), "culture.check", "culture.hours") == ["culture.check"]
     answer(course, world, world.wang, days=3, hour=13)
     assert tasks(world, at(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
-    rolls.confirm(order=1, **course.how(3, 14, world.worker))
+    rolls.confirm_helper_shifts(order=1, **course.how(3, 14, world.worker))
     assert Presence.objects.get(person=world.wang).confirmer
 
 
@@ -280,7 +280,7 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
     assert any("河西村" in str(row) for part in personal_data.list_personal_data_stores() for row in part.lines(guest))
     erase_person(person=guest, by=SYSTEM, now=at(0, 10))
     assert list(SignUp.objects.values_list("name", "door", "state")) == [("", "", "gone")]
-    assert (cardless.find_by_receipt(course.number, receipt), Consent.objects.count()) == (None, 0)
+    assert (cardless.find_sign_up_by_receipt(course.number, receipt), Consent.objects.count()) == (None, 0)
 
 
 def test_retention_takes_the_door_with_the_guest(world):

@@ -67,9 +67,9 @@ def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
     (first,) = course.sign(world.wang)
     course.close()
-    signing.sign_up(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
-    signing.give_back(code=first, **course.how(1, 19))
-    dates.cancel(order=2, why="停电", **course.how(1, 20))
+    signing.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
+    signing.cancel_sign_up(code=first, **course.how(1, 19))
+    dates.cancel_occasion(order=2, why="停电", **course.how(1, 20))
     hers = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
     assert ["轮到" in hers, "不办了" in hers] == [True, True]
 
@@ -80,7 +80,7 @@ def test_a_teacher_from_outside_leads_a_course(world, desk):
     row = Activity.objects.get()
     assert (row.leader.name, row.leader.guest) == ("方老师", True)
     assert PHONE in desk.post(f"/desk/people/{row.leader.uuid}/call/").text
-    dates.cancel(number=row.number, order=1, why="下雨", by=world.worker, now=at(1))
+    dates.cancel_occasion(number=row.number, order=1, why="下雨", by=world.worker, now=at(1))
     assert Notification.objects.get().person == row.leader
 
 
@@ -131,7 +131,7 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     course.sign(GuestDetails("马兰", PHONE))
     guest = guests.list_guests().get()
     course.roll(course.standing("in"))
-    (proof,) = rolls.certify(**course.how(4))
+    (proof,) = rolls.issue_course_certificates(**course.how(4))
     resident = add_person(name="马兰", place=world.door, by=world.worker, now=at(5))
     kept = merge_people(keep=guest, other=resident, by=world.worker, now=at(5))
     proof.refresh_from_db()

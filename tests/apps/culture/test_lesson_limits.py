@@ -18,14 +18,14 @@ GB = 1_073_741_824
 
 @pytest.fixture
 def number(world: World) -> str:
-    return lessons.begin(
-        words=lessons.Words("量血压", "先歇五分钟。"), place=world.gh, by=world.worker, now=moment(NOW)
+    return lessons.create_lesson(
+        words=lessons.LessonContent("量血压", "先歇五分钟。"), place=world.gh, by=world.worker, now=moment(NOW)
     ).number
 
 
 def begin_upload(world: World, number: str, size: int) -> str:
     piece = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
-    return refusal_of(uploading.receive, number=number, by=world.worker, now=moment(NOW), **piece)
+    return refusal_of(uploading.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **piece)
 
 
 def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
@@ -43,10 +43,10 @@ def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
 def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) -> None:
     begin_upload(world, number, 9999)
     for now, left in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
-        uploading.sweep(now=moment(now))
+        uploading.sweep_recordings(now=moment(now))
         assert Upload.objects.count() == left
 
 
 def test_a_lesson_is_reviewed_within_three_days(world: World, number: str) -> None:
-    lessons.send(number=number, by=world.worker, now=moment("2027-03-02 07:00"))
+    lessons.submit_lesson_for_review(number=number, by=world.worker, now=moment("2027-03-02 07:00"))
     assert due_days(world, "culture.review", "2027-03-02 08:00") == ["2027-03-05"]

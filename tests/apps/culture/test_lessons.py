@@ -49,8 +49,8 @@ def world(db: None) -> World:
 
 @pytest.fixture
 def number(world: World) -> str:
-    words = lessons.Words("量血压", "先歇五分钟。\n# 怎么坐\n两脚放平。")
-    return lessons.begin(words=words, place=world.gh, by=world.worker, now=NOON).number
+    words = lessons.LessonContent("量血压", "先歇五分钟。\n# 怎么坐\n两脚放平。")
+    return lessons.create_lesson(words=words, place=world.gh, by=world.worker, now=NOON).number
 
 
 @pytest.fixture
@@ -67,14 +67,16 @@ def work() -> int:
 
 
 def uploaded(world: World, number: str, data: bytes) -> Lesson:
-    uploading.receive(number=number, size=len(data), mark="m", offset=0, data=[data], by=world.worker, now=NOON)
+    uploading.receive_upload_chunk(
+        number=number, size=len(data), mark="m", offset=0, data=[data], by=world.worker, now=NOON
+    )
     work()
     return Lesson.objects.get()
 
 
 def publish(world: World, number: str) -> None:
-    lessons.send(number=number, shown=[world.wang], by=world.worker, now=NOON)
-    lessons.publish(number=number, by=world.clerk, now=NOON)
+    lessons.submit_lesson_for_review(number=number, shown=[world.wang], by=world.worker, now=NOON)
+    lessons.publish_lesson(number=number, by=world.clerk, now=NOON)
 
 
 @pytest.mark.usefixtures("bare")
@@ -89,10 +91,10 @@ def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None
     assert [send(0, 0), send(0, 1000), send(0, 1000), send(5000, 6000), send(0, 0)] == [0, 1000, 1000, 1000, 1000]
     assert send(1000, 2000, mark="another") == 0
     with pytest.raises(Refusal, match="还没有传完"):
-        lessons.send(number=number, by=world.worker, now=NOON)
+        lessons.submit_lesson_for_review(number=number, by=world.worker, now=NOON)
     assert [send(1000, len(MP3)), send(1000, len(MP3))] == [len(MP3)] * 2
     assert work() == 1
-    assert (films.folder() / Lesson.objects.get().sound).read_bytes() == MP3
+    assert (films.get_recordings_folder() / Lesson.objects.get().sound).read_bytes() == MP3
 
 
 @pytest.mark.usefixtures("bare")
@@ -103,7 +105,7 @@ def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: st
     with pytest.raises(Refusal, match="不是录像"):
         uploaded(world, number, photo())
     row = uploaded(world, number, mp4(b"avc1"))
-    kept = (films.folder() / row.film).read_bytes()
+    kept = (films.get_recordings_folder() / row.film).read_bytes()
     assert (row.problem, len(kept), WHERE in kept) == ("", len(mp4(b"avc1")), False)
     assert recordings.read_mp4_codecs(io.BytesIO(kept)).film == {b"avc1"}
 
@@ -139,20 +141,20 @@ def test_the_proxy_has_only_what_is_published(
     (public := tmp_path / "public").mkdir()
     settings.MULIN_FILMS = str(public)
     film = uploaded(world, number, mp4(b"avc1")).film
-    uploading.sweep(now=NOON)
+    uploading.sweep_recordings(now=NOON)
     assert (work(), list(public.iterdir())) == (0, [])
     publish(world, number)
     work()
     assert (public / film).stat().st_mode & 0o777 == 0o644
     assert f'src="/films/{film}"' in Client().get(f"/lessons/{number}/").text
     (public / film).unlink()  # as after a restore
-    uploading.sweep(now=NOON)
+    uploading.sweep_recordings(now=NOON)
     work()
     assert (public / film).exists()
     with django_capture_on_commit_callbacks(execute=True):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
     assert not (public / film).exists()
-    assert not (films.folder() / film).exists()
+    assert not (films.get_recordings_folder() / film).exists()
     assert "两脚放平" in Client().get(f"/lessons/{number}/").text
     assert not list(checks.run_integrity_checks())
     Lesson.objects.update(text="别的话")
@@ -160,11 +162,13 @@ def test_the_proxy_has_only_what_is_published(
 
 
 def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, number: str) -> None:
-    uploading.receive(number=number, size=9999, mark="m", offset=0, data=[b"ID3"], by=world.clerk, now=NOON)
-    uploading.sweep(now=later(days=6))
+    uploading.receive_upload_chunk(
+        number=number, size=9999, mark="m", offset=0, data=[b"ID3"], by=world.clerk, now=NOON
+    )
+    uploading.sweep_recordings(now=later(days=6))
     assert Upload.objects.exists()
-    uploading.sweep(now=later(days=40_000))
-    assert not list(films.folder().iterdir())
+    uploading.sweep_recordings(now=later(days=40_000))
+    assert not list(films.get_recordings_folder().iterdir())
     with pytest.raises(Refusal, match="您写过"):
         publish(world, number)
 
@@ -175,12 +179,12 @@ def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, nu
 def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     world: World, number: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(ffmpeg, "SPAN", 1)
+    monkeypatch.setattr(ffmpeg, "SEGMENT_SECONDS", 1)
     source = tmp_path / "phone.mov"
     made = f"-f lavfi -i color=s=540x960:r=5:d=1.6 -f lavfi -i sine=d=2 -c:v mpeg4 -metadata location={WHERE.decode()}"
     subprocess.run(["ffmpeg", "-v", "error", *made.split(), source], check=True)
     row = uploaded(world, number, source.read_bytes())
-    film = films.folder() / row.film
+    film = films.get_recordings_folder() / row.film
     said = subprocess.check_output(["ffprobe", "-v", "error", "-show_streams", "-of", "json", film])
     picture, sound = json.loads(said)["streams"]
     assert (picture["codec_name"], picture["width"], sound["codec_name"]) == ("h264", 480, "aac")
@@ -188,15 +192,17 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     data = film.read_bytes()
     assert data.index(b"moov") < data.index(b"mdat")
     assert WHERE not in data
-    assert recordings.detect_container_format((films.folder() / row.sound).read_bytes()) == recordings.MP3
+    assert (
+        recordings.detect_container_format((films.get_recordings_folder() / row.sound).read_bytes()) == recordings.MP3
+    )
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])
 def test_captions_are_read_as_editors_save_them(encoding: str) -> None:
     typed = "1\r\n00:00:01,000 --> 00:00:02,500\r\n高压 <140\r\n2\r\n01:05.000 --> 01:06.000 line:0\r\n<b>再见</b>\r\n"
-    assert captions.webvtt(typed.encode(encoding)) == (
+    assert captions.convert_to_webvtt(typed.encode(encoding)) == (
         "WEBVTT\n\n00:00:01.000 --> 00:00:02.500\n高压 &lt;140\n\n00:01:05.000 --> 00:01:06.000\n再见\n"
     )
     with pytest.raises(Refusal, match="第 2 行"):
-        captions.webvtt(typed.replace("02,500", "00,500").encode(encoding))
+        captions.convert_to_webvtt(typed.replace("02,500", "00,500").encode(encoding))

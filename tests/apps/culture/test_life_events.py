@@ -6,8 +6,8 @@ import pytest
 from django.test import Client
 
 from mulin.apps.culture.actions import associations, dates, planning, rolls, signing
-from mulin.apps.culture.actions.associations import About
-from mulin.apps.culture.actions.planning import Words
+from mulin.apps.culture.actions.associations import AssociationProfile
+from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.culture.models import SignUp
 from mulin.core.notifications import personal
 from mulin.core.notifications.models import Notification
@@ -88,15 +88,15 @@ def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
     course = drawn(world, people)
     hers, other = course.standing("in")
     leave(world, hers.person)
-    signing.accept(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    signing.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     assert undo(world, hers.person) == [
         "“手机课”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。"
     ]
     assert "候补第一位" in waiting_news(hers.person)
     assert not list(checks.run_integrity_checks())
-    signing.give_back(code=other.code, **course.how(2, 11))
+    signing.cancel_sign_up(code=other.code, **course.how(2, 11))
     assert course.standing("offered") == [hers]
-    signing.accept(code=hers.code, **course.how(2, 12))
+    signing.accept_offered_place(code=hers.code, **course.how(2, 12))
 
 
 @pytest.mark.parametrize(("left", "back", "state"), [((0, 10), (0, 11), "entered"), ((0, 10), (2, 10), "waiting")])
@@ -128,7 +128,7 @@ def test_she_hears_of_a_date_that_was_cancelled_meanwhile(world, people):
     course = Class(world.gh, dates=2)
     course.sign(people[0])
     leave(world, people[0], at(1, 9))
-    dates.cancel(order=2, why="停电", **course.how(1, 10))
+    dates.cancel_occasion(order=2, why="停电", **course.how(1, 10))
     undo(world, people[0])
     assert "不办了" in waiting_news(people[0])
 
@@ -144,11 +144,11 @@ def test_whoever_really_was_away_signs_up_anew(world, people):
 @pytest.mark.parametrize("filled", [False, True])
 def test_a_shift_is_hers_again_unless_it_was_filled(world, people, filled):
     course = Class(world.gh, helpers=1, leader=world.li)
-    signing.help_at(order=1, people=[people[0]], **course.how())
+    signing.sign_up_helpers(order=1, people=[people[0]], **course.how())
     leave(world, people[0])
     assert "又缺人了" in waiting_news(world.li)
     if filled:
-        signing.help_at(order=1, people=[people[1]], **course.how(2, 9.5))
+        signing.sign_up_helpers(order=1, people=[people[1]], **course.how(2, 9.5))
     assert len(undo(world, people[0])) == filled
     assert SignUp.objects.get(state="in").person == people[filled]
     assert waiting_news(world.li) == ""
@@ -163,7 +163,7 @@ def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(w
     assert "正在找人接替" in waiting_news(people[0])
     hear_all(world, at(2, 9.2))
     if replaced:
-        planning.describe(words=Words("手机课"), leader=world.wang, **course.how(2, 9.5))
+        planning.update_activity(words=ActivityDescription("手机课"), leader=world.wang, **course.how(2, 9.5))
         assert vacancies(world) == []
     assert len(undo(world, world.li)) == replaced
     assert (course.row.leader, vacancies(world)) == (world.wang if replaced else world.li, [])
@@ -171,8 +171,10 @@ def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(w
 
 
 def test_an_association_stops_naming_its_leader_on_the_day_he_founded_it(world, people):
-    about, now = About("晚晴口琴队", "culture", "leisure", "吹口琴"), at(0, 9)
-    row = associations.found(about=about, place=world.gh, leader=world.li, members=people[:1], by=world.worker, now=now)
+    about, now = AssociationProfile("晚晴口琴队", "culture", "leisure", "吹口琴"), at(0, 9)
+    row = associations.found_association(
+        about=about, place=world.gh, leader=world.li, members=people[:1], by=world.worker, now=now
+    )
     page = f"/associations/{row.number}/"
     assert "李志强" in Client().get(page).text
     leave(world, world.li, now)
@@ -180,7 +182,7 @@ def test_an_association_stops_naming_its_leader_on_the_day_he_founded_it(world, 
     assert "不能再担任" in waiting_news(people[0])
     (task,) = owed.list_open_tasks(world.worker, now=now, only="people.vacancy")
     assert f"{page}keep/?do=lead" in signed_in("gh-worker", "worker", world.gh).get(task.url).text
-    associations.hand_over(number=row.number, leader=people[0], by=world.worker, now=now)
+    associations.change_association_leader(number=row.number, leader=people[0], by=world.worker, now=now)
     assert vacancies(world) == []
 
 
@@ -205,7 +207,7 @@ def test_parting_two_records_never_gives_out_more_places_than_there_are(world, p
     course = drawn(world, people)
     one, other = (row.person for row in course.standing("in"))
     merge_people(keep=one, other=other, by=world.worker, now=at(2, 9))
-    signing.accept(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    signing.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     said = []
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(2, 10), report=said.append)
     assert [row.rank for row in course.standing("waiting")] == [0, 4]
@@ -216,10 +218,10 @@ def test_a_merge_leaves_one_certificate_and_the_other_number_says_so(world, peop
     course = Class(world.gh, dates=2)
     course.roll(people[:2])
     course.roll(people[1:2], order=2)
-    lesser, fuller = rolls.certify(**course.how(5))
+    lesser, fuller = rolls.issue_course_certificates(**course.how(5))
     merge_people(keep=people[0], other=people[1], by=world.worker, now=at(5, 10))
     assert list(Proof.objects.filter(person=people[0])) == [fuller]
-    assert rolls.certify(**course.how(5, 11)) == [fuller]
+    assert rolls.issue_course_certificates(**course.how(5, 11)) == [fuller]
     answers = [Client().get("/hours/proof/", {"number": one.number}).text for one in (lesser, fuller)]
     assert ["已经作废" in answers[0], "是真的" in answers[1]] == [True, True]
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(5, 12))

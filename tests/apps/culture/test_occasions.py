@@ -6,7 +6,7 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.culture.actions import dates, planning, rolls, signing
-from mulin.apps.culture.actions.planning import When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.culture.queries import calendar
 from mulin.apps.timebank.actions import claims
@@ -40,10 +40,10 @@ def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=teacher)
     assert tasks(world.worker, at(1)) == ["culture.helpers"]
     course.sign(pupil)
-    signing.help_at(order=1, people=[world.li], **course.how(by=card(world.li)))
+    signing.sign_up_helpers(order=1, people=[world.li], **course.how(by=card(world.li)))
     assert tasks(world.worker, at(3, 12)) == ["culture.roll"]
     assert course.roll([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True).came == 6
-    assert claims.approve(row=Help.objects.get(), by=world.colleague, now=at(4)).state == "credited"
+    assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at(4)).state == "credited"
     assert list(Help.objects.values_list("helper", "served", "service", "minutes")) == [
         (world.li.pk, None, "activity", 120)
     ]
@@ -59,50 +59,52 @@ def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
 
 def test_nobody_vouches_for_her_own_hours_or_her_own_roll(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=world.li)
-    signing.help_at(order=1, people=[world.li], **course.how())
+    signing.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll([world.li], signed=True)
     for by in (world.worker, card(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
-            rolls.confirm(order=1, **course.how(4, by=by))
+            rolls.confirm_helper_shifts(order=1, **course.how(4, by=by))
     assert (Help.objects.count(), tasks(world.worker, at(4)), tasks(world.colleague, at(4))) == (
         0,
         [],
         ["culture.hours"],
     )
     for _press in range(2):
-        rolls.confirm(order=1, **course.how(4, by=world.colleague))
+        rolls.confirm_helper_shifts(order=1, **course.how(4, by=world.colleague))
     assert Help.objects.count() == 1
 
 
 def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(world):
     course = Class(world.gh, dates=2, helpers=1)
-    signing.help_at(order=1, people=[world.li], **course.how())
-    dates.cancel(order=1, why="停电", **course.how(1))
+    signing.sign_up_helpers(order=1, people=[world.li], **course.how())
+    dates.cancel_occasion(order=1, why="停电", **course.how(1))
     assert "不办了" in Notification.objects.get(person=world.li).text
     with pytest.raises(Refusal, match="不能记帮忙的时间"):
         course.roll([world.li])
     course.roll([world.wang], order=2)
     with pytest.raises(Refusal, match="不能再算取消"):
-        dates.cancel(order=2, why="停电", **course.how(5))
+        dates.cancel_occasion(order=2, why="停电", **course.how(5))
 
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
     course, other = Class(world.gh, dates=2, helpers=1), Class(world.gh, day=5, kind="shift", helpers=1)
     course.sign(world.wang)
     for one in (course, other):
-        signing.help_at(order=1, people=[world.li], **one.how())
+        signing.sign_up_helpers(order=1, people=[world.li], **one.how())
     second = list(Occasion.objects.filter(activity=course.row, order=2).values())
-    dates.move(order=1, to=When(at(8, 10), at(8, 12), spot="三楼", helpers=1), why="老师有事", **course.how(1))
+    dates.move_occasion(
+        order=1, to=OccasionPlan(at(8, 10), at(8, 12), spot="三楼", helpers=1), why="老师有事", **course.how(1)
+    )
     assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second
     assert "上午10点到中午12点，三楼。老师有事" in Notification.objects.get(person=world.wang).text
     assert "另有安排" in Notification.objects.get(person=world.li).text
     with pytest.raises(Refusal, match=r"李志强.*已经约好去帮忙"):
-        signing.help_at(order=1, people=[world.li], **course.how(1))
+        signing.sign_up_helpers(order=1, people=[world.li], **course.how(1))
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
     hall, other = room("礼堂", 50), room("棋牌室", 60)
-    Class(world.gh, room=hall, words=Words("书法课"))
+    Class(world.gh, room=hall, words=ActivityDescription("书法课"))
     with pytest.raises(Refusal, match=r"礼堂.*已经有安排：书法课.*还空着的：棋牌室"):
         Class(world.gh, room=hall)
     with pytest.raises(Refusal, match="只坐得下 50 位"):
@@ -119,27 +121,27 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     ground, hall = room("小游园", None), room("礼堂", 50)
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
-    signing.help_at(order=1, people=[world.li], **stalls[0].how())
+    signing.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
     with pytest.raises(Refusal, match="不能约两次"):
-        signing.help_at(order=1, people=[world.li], **stalls[1].how())
-    dates.change_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
-    dates.change_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
+        signing.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
+    dates.move_or_cancel_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
+    dates.move_or_cancel_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
     }
     assert "礼堂" in Notification.objects.get(person=world.li).text
-    assert [one.cancelled for one in calendar.between(at(0), at(9), now=at(0))] == [False, True]
+    assert [one.cancelled for one in calendar.list_occasions_between(at(0), at(9), now=at(0))] == [False, True]
 
 
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
     festival = Class(world.gh, kind="festival")
-    dates.add(when=[When(at(day, 12), at(day, 17), spot="广场") for day in (3, 4)], **festival.how())
+    dates.add_occasions(when=[OccasionPlan(at(day, 12), at(day, 17), spot="广场") for day in (3, 4)], **festival.how())
     morning, film = (Class(world.gh, kind="show", parent=festival.row) for _ in range(2))
-    dates.move(order=1, to=When(at(3, 15), at(3, 16), spot="草坪"), why="等天黑", **film.how())
-    dates.change_day(day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5))
+    dates.move_occasion(order=1, to=OccasionPlan(at(3, 15), at(3, 16), spot="草坪"), why="等天黑", **film.how())
+    dates.move_or_cancel_day(day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5))
     assert [one.row.occasions.get(cancelled=False).starts_at for one in (morning, film)] == [at(3, 9), at(4, 15)]
-    dates.change_day(day=None, why="雨不停", **film.how(4))
+    dates.move_or_cancel_day(day=None, why="雨不停", **film.how(4))
     assert [one.row.thread.state for one in (festival, film)] == ["planned", "cancelled"]
 
 
@@ -158,7 +160,7 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
     ):
         with pytest.raises(Http404):
             refused()
-    shown = [one for one in calendar.between(at(0), at(60), now=at(0)) if one.number == practice.number]
+    shown = [one for one in calendar.list_occasions_between(at(0), at(60), now=at(0)) if one.number == practice.number]
     assert sum(one.times for one in shown) == 40
     assert len(shown) == len({to_local_date(one.starts).month for one in shown})
 
@@ -167,21 +169,21 @@ def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     course = Class(world.gh, dates=2)
     course.roll([world.wang, world.li])
     with pytest.raises(Refusal, match="还有课没上"):
-        rolls.certify(**course.how(4))
+        rolls.issue_course_certificates(**course.how(4))
     course.roll([world.wang], order=2)
-    hers, his = rolls.certify(**course.how(5))
+    hers, his = rolls.issue_course_certificates(**course.how(5))
     assert [(one.times, one.minutes) for one in (hers, his)] == [(2, 240), (1, 120)]
-    assert rolls.certify(person=world.wang, **course.how(6, by=card(world.wang))) == [hers]
+    assert rolls.issue_course_certificates(person=world.wang, **course.how(6, by=card(world.wang))) == [hers]
     course.roll([world.li], order=2)
     assert proofs.recount_certificate_minutes(hers) == 120
 
 
 def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
     world = build()
-    course = Class(world.gh, words=Words("手机课", hoped=30))
+    course = Class(world.gh, words=ActivityDescription("手机课", hoped=30))
     course.roll([world.wang, world.li])
     with pytest.raises(Refusal, match="事先的打算不能再改"):
-        planning.describe(words=Words("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
+        planning.update_activity(words=ActivityDescription("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
     Presence.objects.filter(person=world.li).delete()
     assert [one.what for one in checks.run_integrity_checks()] == ["第 1 场的点名册和台账里的人数不一致"]
 
@@ -192,6 +194,6 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
     stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
     Class(world.gh, day=1, room=ground)
     with pytest.raises(Refusal, match="已经有安排"):
-        dates.move(order=1, to=When(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how())
-    dates.cancel(order=1, why="摊主病了", **stall.how())
+        dates.move_occasion(order=1, to=OccasionPlan(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how())
+    dates.cancel_occasion(order=1, why="摊主病了", **stall.how())
     assert "摊主病了" in Notification.objects.get(person=world.li).text

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import time, timedelta
 
 from mulin.apps.culture.actions import dates, planning
-from mulin.apps.culture.actions.planning import Seats, When
-from mulin.apps.culture.forms.planning import DatesForm
+from mulin.apps.culture.actions.planning import OccasionPlan, PlaceSettings
+from mulin.apps.culture.forms.planning import AddOccasionsForm
 from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.queries import activities
 from mulin.core.gate import SYSTEM
@@ -44,15 +44,17 @@ def test_which_dates_can_be_announced(world: World) -> None:
 
 def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: World) -> None:
     first = when("2027-03-02 09:00")
-    days = [When(first.starts + timedelta(days=n), first.ends + timedelta(days=n), spot="二楼") for n in range(401)]
+    days = [
+        OccasionPlan(first.starts + timedelta(days=n), first.ends + timedelta(days=n), spot="二楼") for n in range(401)
+    ]
     practice = announce(world, *days[398::-1], kind="practice")
-    assert refusal_of(dates.add, when=days[399:], **on(practice)) == "一个活动最多排 400 场，请另开一期。"
-    dates.add(when=days[399:400], **on(practice))
+    assert refusal_of(dates.add_occasions, when=days[399:], **on(practice)) == "一个活动最多排 400 场，请另开一期。"
+    dates.add_occasions(when=days[399:400], **on(practice))
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
 
 
 def test_weekly_dates_are_seven_days_apart() -> None:
-    form = DatesForm.__new__(DatesForm)  # only the step from cleaned data to dates is tested
+    form = AddOccasionsForm.__new__(AddOccasionsForm)  # only the step from cleaned data to dates is tested
     typed = {"day": day("2027-03-02"), "starts": time(9), "ends": time(11), "room": "", "spot": "二楼", "helpers": None}
     form.rooms, form.cleaned_data = {}, typed | {"weeks": 3}
     assert form.when() == [when("2027-03-02 09:00"), when("2027-03-09 09:00"), when("2027-03-16 09:00")]
@@ -63,7 +65,7 @@ def test_weekly_dates_are_seven_days_apart() -> None:
 def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
     course = announce(world, "2027-03-10 09:00")
     starts = ("07:01", "10:59", "07:00", "11:00")
-    refused = [refusal_of(dates.add, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts]
+    refused = [refusal_of(dates.add_occasions, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts]
     assert [text[-11:] for text in refused] == ["这个时候已经排了一场。", "这个时候已经排了一场。", "", ""]
 
 
@@ -72,7 +74,13 @@ def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World)
     course = announce(world, when("2027-03-10 09:00", room=hall))
 
     def count(first: str, last: str) -> int:
-        return len(list(activities.rooms_taken([hall.pk], moment(f"2027-03-10 {first}"), moment(f"2027-03-10 {last}"))))
+        return len(
+            list(
+                activities.list_activity_room_bookings(
+                    [hall.pk], moment(f"2027-03-10 {first}"), moment(f"2027-03-10 {last}")
+                )
+            )
+        )
 
     assert [count("08:00", "09:00"), count("08:00", "09:01"), count("10:59", "12:00"), count("11:00", "12:00")] == [
         0,
@@ -80,7 +88,7 @@ def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World)
         1,
         0,
     ]
-    dates.cancel(order=1, why="停电", **on(course))
+    dates.cancel_occasion(order=1, why="停电", **on(course))
     assert count("08:00", "12:00") == 0
 
 
@@ -96,7 +104,7 @@ def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
     one = when("2027-03-10 09:00", room=add_room("小间", 12))
 
     def refusal(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
-        text = refusal_of(announce, world, one, seats=Seats(places, kept, moment(closes)))
+        text = refusal_of(announce, world, one, seats=PlaceSettings(places, kept, moment(closes)))
         Occasion.objects.update(cancelled=True)
         return text
 
@@ -110,21 +118,21 @@ def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
 def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: World) -> None:
     starts = ("2027-03-09 22:00", "2027-03-10 00:00", "2027-03-10 22:00", "2027-03-11 00:00")
     fair = announce(world, *starts, kind="stall")
-    dates.change_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
+    dates.move_or_cancel_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
     moved = [when(at) for at in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")]
     assert list(fair.occasions.order_by("order").values_list("starts_at", "ends_at")) == [
         (one.starts, one.ends) for one in moved
     ]
-    dates.change_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
+    dates.move_or_cancel_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
     assert list(fair.occasions.order_by("order").values_list("cancelled", flat=True)) == [False, True, True, False]
 
 
 def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> None:
     course = announce(world, "2027-03-10 09:00", "2027-03-17 09:00")
-    dates.cancel(order=2, why="停电", **on(course))
+    dates.cancel_occasion(order=2, why="停电", **on(course))
     early, in_time = (
-        refusal_of(planning.report, outcome="很好", **on(course, now))
+        refusal_of(planning.report_activity_outcome, outcome="很好", **on(course, now))
         for now in ("2027-03-10 10:59", "2027-03-10 11:00")
     )
     assert (early, in_time) == ("还有没办完的场次，办完了再写。", "")
-    assert activities.read(course.number, SYSTEM, moment(NOW)).row.thread.state == "reported"
+    assert activities.get_activity_or_404(course.number, SYSTEM, moment(NOW)).row.thread.state == "reported"

@@ -89,7 +89,7 @@ def test_presence(town):
         has a place     resident
         gave it back    NOBODY
     """,
-    hers=lambda viewer: lists.hers(viewer, NOW) if viewer.person else [],
+    hers=lambda viewer: lists.list_own_upcoming_sign_ups(viewer, NOW) if viewer.person else [],
 )
 def test_own_list_of_sign_ups(town):
     activity = make_occasion(town, town.make(Activity, group=town.club)).activity

@@ -79,7 +79,7 @@ def talk(story: Story, speaker: Person) -> str:
     )
     seat = meetings.sign_in_attendee(number=number, person=speaker, by=by, now=start).uuid
     meetings.open_meeting_sitting(number=number, by=by, now=start)
-    said = actions.note(
+    said = actions.record_remark(
         number=number, words="救护车开不进来", item=1, seat=seat, by=by, now=start + timedelta(minutes=4)
     )
     end = start + timedelta(hours=1)
@@ -147,7 +147,9 @@ def debate(story: Story) -> None:
         return story.start + timedelta(minutes=minutes)
 
     for n, (side, gist) in enumerate((("for", FOR), ("against", AGAINST), ("ask", "划了线，晚上回来晚的停哪里？"))):
-        actions.speak(number=number, item=1, seat=seats[n], side=side, gist=gist, seconds=90, by=by, now=at(2 + n))
+        actions.record_speech(
+            number=number, item=1, seat=seats[n], side=side, gist=gist, seconds=90, by=by, now=at(2 + n)
+        )
     story.resolution = _vote(story, 1, MOTION, at(10), "照动议办。")
     story.waiting = _vote(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
     meetings.record_item_result(
@@ -159,14 +161,14 @@ def debate(story: Story) -> None:
 def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
     """Moved, seconded, voted with hands, resolved."""
     by, number, (first, second, *_others) = story.keeper, story.council, story.seats
-    motion = actions.move(number=number, item=item, text=text, mover=first, by=by, now=at).uuid
-    actions.second(number=number, motion=motion, seat=second, by=by, now=at)
+    motion = actions.propose_motion(number=number, item=item, text=text, mover=first, by=by, now=at).uuid
+    actions.second_motion(number=number, motion=motion, seat=second, by=by, now=at)
     actions.close_debate(number=number, motion=motion, by=by, now=at + timedelta(minutes=8))
-    actions.count(
+    actions.record_vote_count(
         number=number, motion=motion, counts=[ChannelCount("hand", 7, 2, 1)], by=by, now=at + timedelta(minutes=9)
     )
     meetings.record_item_result(number=number, order=item, text=said, by=by, now=at + timedelta(minutes=10))
-    return actions.resolve(
+    return actions.create_resolution(
         number=number, motion=motion, matters=[story.matter], by=by, now=at + timedelta(minutes=10)
     ).thread.number
 
@@ -176,13 +178,13 @@ def owe(story: Story, due: date) -> None:
     by, number, day = story.keeper, story.resolution, story.start + timedelta(days=1)
     first = {"what": "划车位线", "matter": story.matter, "budget": 860_000}
     for facts in (first, {"what": "每月数一次夜里停了多少车"}):
-        actions.set_duty(number=number, owner=story.unit, due=due, by=by, now=day, **facts)  # type: ignore[arg-type]
-    actions.post(number=number, where="公开栏", by=by, now=day)
-    actions.put_in_force(number=number, by=by, now=day + timedelta(days=15))
+        actions.add_duty(number=number, owner=story.unit, due=due, by=by, now=day, **facts)  # type: ignore[arg-type]
+    actions.post_resolution(number=number, where="公开栏", by=by, now=day)
+    actions.put_resolution_in_force(number=number, by=by, now=day + timedelta(days=15))
 
 
 def hang(story: Story, now: datetime) -> None:
     """The second resolution gets a duty without a matter, and is posted."""
     due = to_local_date(now) + timedelta(days=40)
-    actions.set_duty(number=story.waiting, owner=story.unit, what="立牌子", due=due, by=story.keeper, now=now)
-    actions.post(number=story.waiting, where="北门", by=story.keeper, now=now)
+    actions.add_duty(number=story.waiting, owner=story.unit, what="立牌子", due=due, by=story.keeper, now=now)
+    actions.post_resolution(number=story.waiting, where="北门", by=story.keeper, now=now)

@@ -43,84 +43,87 @@ def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[U
 
 def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
     how = {"number": number, **s.system}
-    motion = actions.move(item=1, text="装刷卡道闸", mover=seats[0], **how).uuid
-    actions.second(motion=motion, seat=seats[1], **how)
+    motion = actions.propose_motion(item=1, text="装刷卡道闸", mover=seats[0], **how).uuid
+    actions.second_motion(motion=motion, seat=seats[1], **how)
     actions.close_debate(motion=motion, **how)
     return motion
 
 
 @who_may(
     {
-        actions.ask: CALLER,
-        actions.waive: CALLER,
-        actions.speak: CALLER,
-        actions.note: CALLER,
-        actions.give: CALLER,
-        actions.answer: CALLER,
-        actions.list_options: CALLER,
-        actions.type_slips: CALLER,
-        actions.correct_slip: CALLER,
-        actions.move: CALLER,
-        actions.withdraw: CALLER,
-        actions.amend: CALLER,
-        actions.second: CALLER,
+        actions.request_floor: CALLER,
+        actions.withdraw_floor_request: CALLER,
+        actions.record_speech: CALLER,
+        actions.record_remark: CALLER,
+        actions.record_opinion: CALLER,
+        actions.answer_opinion: CALLER,
+        actions.set_spending_options: CALLER,
+        actions.record_option_ballots: CALLER,
+        actions.correct_option_ballot: CALLER,
+        actions.propose_motion: CALLER,
+        actions.withdraw_motion: CALLER,
+        actions.reword_motion: CALLER,
+        actions.second_motion: CALLER,
         actions.close_debate: CALLER,
-        actions.count: "meeting.call but not mover or named",
-        actions.correct_count: "meeting.call but not mover or named",
-        actions.reopen: CALLER,
-        actions.carry_on: CALLER,
-        series.join: CALLER,
+        actions.record_vote_count: "meeting.call but not mover or named",
+        actions.correct_vote_count: "meeting.call but not mover or named",
+        actions.reopen_motion: CALLER,
+        actions.create_follow_up_meeting: CALLER,
+        series.add_meeting_to_series: CALLER,
     }
 )
 def test_in_the_room(s: Scene) -> None:
-    about = intake.record(words="车没处停", channel="counter", place=s.world.gh, **s.system).voice.thread.number
+    about = intake.record_voice(words="车没处停", channel="counter", place=s.world.gh, **s.system).voice.thread.number
     number, seats = open_session(s, "council", about)
     do = partial(s.do, number=number, by=s.secretary)
-    do(actions.waive, speech=do(actions.ask, item=1, seat=seats[0], side="for").uuid)
-    do(actions.speak, item=1, seat=seats[0], side="for", seconds=60)
-    do(actions.note, words="路灯也坏了", item=1, seat=seats[1])
-    opinion = do(actions.give, item=1, seat=seats[1], side="against", text="太贵")
-    do(actions.answer, opinion=opinion.uuid, answer="adopted", reason="选便宜的")
-    do(actions.list_options, item=1, money=1000, options=[("道闸", 600), ("路灯", 500)])
-    do(actions.type_slips, item=1, text="1")
-    do(actions.correct_slip, item=1, slip=1, text="2")
+    do(actions.withdraw_floor_request, speech=do(actions.request_floor, item=1, seat=seats[0], side="for").uuid)
+    do(actions.record_speech, item=1, seat=seats[0], side="for", seconds=60)
+    do(actions.record_remark, words="路灯也坏了", item=1, seat=seats[1])
+    opinion = do(actions.record_opinion, item=1, seat=seats[1], side="against", text="太贵")
+    do(actions.answer_opinion, opinion=opinion.uuid, answer="adopted", reason="选便宜的")
+    do(actions.set_spending_options, item=1, money=1000, options=[("道闸", 600), ("路灯", 500)])
+    do(actions.record_option_ballots, item=1, text="1")
+    do(actions.correct_option_ballot, item=1, slip=1, text="2")
 
-    do(actions.withdraw, motion=do(actions.move, item=1, text="不装", mover=seats[0]).uuid)
-    motion = actions.move(number=number, item=1, text="装道闸", mover=seats[0], **s.system).uuid
-    do(actions.amend, motion=motion, text=f"装刷卡道闸，推举{s.colleague.name}管")
-    do(actions.second, motion=motion, seat=seats[1])
+    do(actions.withdraw_motion, motion=do(actions.propose_motion, item=1, text="不装", mover=seats[0]).uuid)
+    motion = actions.propose_motion(number=number, item=1, text="装道闸", mover=seats[0], **s.system).uuid
+    do(actions.reword_motion, motion=motion, text=f"装刷卡道闸，推举{s.colleague.name}管")
+    do(actions.second_motion, motion=motion, seat=seats[1])
     do(actions.close_debate, motion=motion)
-    do(actions.reopen, motion=motion)
+    do(actions.reopen_motion, motion=motion)
     actions.close_debate(number=number, motion=motion, **s.system)
     s.party("mover", Viewer(ref=f"login:{get_or_create_resident_login(s.world.wang, now=s.now).uuid}"))
     s.party("named", s.colleague)
-    do(actions.count, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)])
-    do(actions.correct_count, motion=motion, counts=[ChannelCount("hand", 2, 1, 0)], reason="数错了")
+    do(actions.record_vote_count, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)])
+    do(actions.correct_vote_count, motion=motion, counts=[ChannelCount("hand", 2, 1, 0)], reason="数错了")
     meetings.record_attendee_recusal(number=number, seat=seats[0], order=1, **s.system)
     do(
-        actions.list_options,
+        actions.set_spending_options,
         item=1,
         money=900,
         options=[("道闸", 600), ("路灯", 500)],
         anew=True,
         allowed=NOT_THE_MOVER,
     )
-    do(series.join, series=Series.objects.create(title="停车", place_path=s.world.gh.path, begun_at=s.now))
-    do(actions.carry_on, title="再议停车", procedure="council")
+    do(
+        series.add_meeting_to_series,
+        series=Series.objects.create(title="停车", place_path=s.world.gh.path, begun_at=s.now),
+    )
+    do(actions.create_follow_up_meeting, title="再议停车", procedure="council")
 
 
 @who_may(
     {
-        actions.resolve: CALLER,
-        actions.set_duty: CALLER,
-        actions.strike_duty: CALLER,
-        actions.post: CALLER,
-        actions.object_to: "meeting.call or voice.record",
+        actions.create_resolution: CALLER,
+        actions.add_duty: CALLER,
+        actions.delete_duty: CALLER,
+        actions.post_resolution: CALLER,
+        actions.object_to_resolution: "meeting.call or voice.record",
         actions.answer_objections: "meeting.call but not objector",
-        actions.put_in_force: CALLER,
-        actions.finish_duty: "meeting.call or owner",
-        actions.appraise: "meeting.call but not owner",
-        actions.revoke: CALLER,
+        actions.put_resolution_in_force: CALLER,
+        actions.record_duty_done: "meeting.call or owner",
+        actions.record_appraisal: "meeting.call but not owner",
+        actions.revoke_resolution: CALLER,
     }
 )
 def test_a_resolution(s: Scene) -> None:
@@ -128,8 +131,8 @@ def test_a_resolution(s: Scene) -> None:
     resolutions = []
     for _second in range(2):
         motion = put_to_the_vote(s, meeting, seats)
-        actions.count(number=meeting, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **s.system)
-        resolutions.append(s.do(actions.resolve, number=meeting, motion=motion, by=s.secretary).thread.number)
+        actions.record_vote_count(number=meeting, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **s.system)
+        resolutions.append(s.do(actions.create_resolution, number=meeting, motion=motion, by=s.secretary).thread.number)
     meetings.record_item_result(number=meeting, order=1, text="通过", **s.system)
     meetings.close_meeting(number=meeting, **s.system)
     s.party("owner", s.world.unit)
@@ -137,30 +140,32 @@ def test_a_resolution(s: Scene) -> None:
 
     do = partial(s.do, number=resolutions[0], by=s.secretary)
     duty = {"owner": s.world.property, "what": "装道闸", "due": s.today + timedelta(days=90)}
-    do(actions.set_duty, **duty)
-    do(actions.strike_duty, duty=Duty.objects.get().uuid)
-    actions.set_duty(number=resolutions[0], **duty, **s.system)
-    do(actions.post, where="公开栏")
-    do(actions.object_to, text="太贵", channel="counter", person=s.world.wang, by=s.worker)  # the web is open to all
+    do(actions.add_duty, **duty)
+    do(actions.delete_duty, duty=Duty.objects.get().uuid)
+    actions.add_duty(number=resolutions[0], **duty, **s.system)
+    do(actions.post_resolution, where="公开栏")
+    do(
+        actions.object_to_resolution, text="太贵", channel="counter", person=s.world.wang, by=s.worker
+    )  # the web is open to all
     do(actions.answer_objections, orders=[1], upheld=False, reason="比过价了")
     s.wait(days=20)
-    do(actions.put_in_force)
-    do(actions.finish_duty, duty=Duty.objects.get().uuid, text="装好了", by=s.world.unit)
-    do(actions.revoke, number=resolutions[1], reason="重复了")
+    do(actions.put_resolution_in_force)
+    do(actions.record_duty_done, duty=Duty.objects.get().uuid, text="装好了", by=s.world.unit)
+    do(actions.revoke_resolution, number=resolutions[1], reason="重复了")
 
     appraisal, seats = open_session(s, "appraisal")
     verdict = {"heard": True, "solved": True, "satisfied": 5}
-    do(actions.appraise, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict)
+    do(actions.record_appraisal, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict)
 
 
-@who_may({actions.record_vote: CALLER})
+@who_may({actions.record_paper_vote: CALLER})
 def test_a_vote_from_paper(s: Scene) -> None:
     village = Village(place=s.world.gh)
     number = village.sit(village.write("Z02"), ago=0)["number"]
     roll = list(village.books.group.meetings.get().roll.values_list("uuid", flat=True))
     s.wait(days=1)
     s.do(
-        actions.record_vote,
+        actions.record_paper_vote,
         number=number,
         vote=PaperVote(1, roll, *roll[:2], ChannelCount("hand", 3, 0, 0)),
         by=s.secretary,

@@ -11,8 +11,8 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.queries.meeting import record
-from mulin.apps.deliberation.queries.minutes import draft
+from mulin.apps.deliberation.queries.meeting import load_meeting_record
+from mulin.apps.deliberation.queries.minutes import draft_minutes
 from mulin.apps.deliberation.rules import minutes
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
@@ -35,8 +35,8 @@ def keeper(story: Story) -> Client:
 
 
 def test_minutes_write_themselves_in_the_form_people_expect(story: Story) -> None:
-    text = draft(record(Meeting.objects.get(thread__number=story.council)), now=timezone.now())
-    read = minutes.read(text)
+    text = draft_minutes(load_meeting_record(Meeting.objects.get(thread__number=story.council)), now=timezone.now())
+    read = minutes.parse_minutes(text)
     facts = dict(read.facts)
     assert (facts["地点"], facts["主持"], facts["应到"]) == ("二楼会议室", "沈主任（主任）", f"{PEOPLE} 人")
     assert facts["实到"] == "11 人（任职的人 1，议事会成员 10）"
@@ -46,7 +46,9 @@ def test_minutes_write_themselves_in_the_form_people_expect(story: Story) -> Non
     assert f"赞成的说：{FOR}" in read.parts[0].paragraphs
     assert f"动议：{MOTION}" in read.parts[0].paragraphs
     assert "邻居0" not in text
-    assert "".join(minutes.write(read).split()) == "".join(text.split()), "what is read is what was written"
+    assert "".join(minutes.format_minutes_text(read).split()) == "".join(text.split()), (
+        "what is read is what was written"
+    )
 
 
 def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, keeper: Client) -> None:
@@ -81,7 +83,7 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
     meetings.call_meeting(number=number, starts_at=now - timedelta(hours=1), room="二楼", by=SYSTEM, now=now)
     seat = meetings.sign_in_attendee(number=number, name="老周", by=SYSTEM, now=now).uuid
     for text in ("留两个车位给救护车", "晚上也要能停"):
-        actions.give(number=number, item=1, seat=seat, side="ask", text=text, by=by, now=now)
+        actions.record_opinion(number=number, item=1, seat=seat, side="ask", text=text, by=by, now=now)
     desk = f"/desk/resolutions/{story.waiting}/"
     owed = {"what": "立牌子", "owner": story.unit.uuid, "due": (now + timedelta(days=9)).date(), "budget": "120.50"}
     assert keeper.post(f"{desk}duty/", owed | {"matter": story.matter}).status_code == 302

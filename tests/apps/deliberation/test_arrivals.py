@@ -6,7 +6,7 @@ from datetime import datetime
 
 import pytest
 
-from mulin.apps.deliberation.rules.arrivals import on, read
+from mulin.apps.deliberation.rules.arrivals import parse_sign_in_sheet, resolve_meeting_time
 from mulin.core.typed import ZONE
 
 BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
@@ -26,21 +26,21 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
     ],
 )
 def test_the_times_of_a_line(written: str, came: str, went: str) -> None:
-    [line] = read(f"李 志 强 5-702 {written}")
+    [line] = parse_sign_in_sheet(f"李 志 强 5-702 {written}")
     assert (line.who, line.door) == ("李志强", "5-702")
-    assert [f"{on(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [came, went]
+    assert [f"{resolve_meeting_time(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [came, went]
 
 
 @pytest.mark.parametrize(
     ("written", "who", "door"), [("李志强 5-2 1201", "李志强", "5-2 1201"), ("王三时 5-702", "王三时", "5-702")]
 )
 def test_a_door_or_a_name_is_not_taken_for_a_time(written: str, who: str, door: str) -> None:
-    [line] = read(written)
+    [line] = parse_sign_in_sheet(written)
     assert (line.who, line.door, line.came) == (who, door, None)
 
 
 @pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "1944", "19h20", "5-703", "很晚" * 200])
 def test_a_line_with_a_time_that_cannot_be_read_names_nobody(written: str) -> None:
-    [line] = read(f"李志强 5-702 {written}")
+    [line] = parse_sign_in_sheet(f"李志强 5-702 {written}")
     assert not line.is_one_name
     assert line.typed.endswith(written)

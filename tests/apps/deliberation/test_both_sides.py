@@ -38,7 +38,7 @@ def staff(name: str) -> Viewer:
 
 def deliver(story: Story, by: Viewer) -> None:
     owed = Commitment.objects.get(delivered_at=None, dropped_at=None).uuid
-    answering.deliver(
+    answering.deliver_commitment(
         number=story.matter, commitment=owed, text="划了", photos=[Photo(world.photo())], by=by, now=timezone.now()
     )
 
@@ -55,30 +55,34 @@ def appraisal(story: Story) -> dict[str, Any]:
 def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     with pytest.raises(Refusal, match="是您替单位记的"):
-        judging.judge(voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED)
-    judging.judge(voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED)
+        judging.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED)
+    judging.record_evaluation(voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED)
     assert Matter.objects.get().outcome == "solved"
 
 
 def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     deliver(story, unit)
-    judging.judge(voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False}))
+    judging.record_evaluation(
+        voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False})
+    )
     assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
-    answering.accept(number=story.matter, by=staff("gh-worker"), now=now)
-    answering.promise(number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now)
+    answering.accept_matter(number=story.matter, by=staff("gh-worker"), now=now)
+    answering.make_commitment(
+        number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now
+    )
     deliver(story, staff("gh-colleague"))
     with pytest.raises(Refusal, match="是您替单位记的"):
-        judging.judge(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
+        judging.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
 
 
 def test_nor_at_a_meeting(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     said = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
     with pytest.raises(Refusal, match="是您替单位记的"):
-        actions.appraise(by=staff("gh-worker"), **said)
+        actions.record_appraisal(by=staff("gh-worker"), **said)
     assert not Appraisal.objects.exists()
-    actions.appraise(by=staff("gh-colleague"), **said)
+    actions.record_appraisal(by=staff("gh-colleague"), **said)
     assert Evaluation.objects.get().how == "meeting"
 
 
@@ -89,16 +93,18 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
     card, slip = Viewer(ref="login:card", person=str(wang.uuid)), Viewer(slips=frozenset({story.matter}))
     for how, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
         with pytest.raises(Refusal, match="不参加评议"):
-            judging.judge(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
+            judging.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
     with pytest.raises(Refusal, match="不参加评议"):
-        actions.appraise(by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story))
+        actions.record_appraisal(
+            by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)
+        )
 
 
 def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> None:
     duty = Duty.objects.get(number="").uuid
-    actions.finish_duty(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
+    actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
     with pytest.raises(Refusal, match="不能替人记评议"):
-        actions.appraise(by=story.keeper, duty=duty, **appraisal(story))
+        actions.record_appraisal(by=story.keeper, duty=duty, **appraisal(story))
 
 
 def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
@@ -111,7 +117,7 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
         meetings.sign_in_attendee(name="老范", unit=duty.owner, **how),
     ):
         with pytest.raises(Refusal, match="不参加评议"):
-            actions.appraise(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
+            actions.record_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
 
 
 def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:

@@ -54,14 +54,14 @@ def test_the_days_of_posting_objections_and_duties(town, sitting):
     how = {"number": sitting.resolve()}
     sitting.close()
     with pytest.raises(Refusal, match="公示最早到12月9日才满"):
-        actions.set_duty(owner=town.property, what="装灯", due=date(2026, 12, 8), **how, **on(1))
+        actions.add_duty(owner=town.property, what="装灯", due=date(2026, 12, 8), **how, **on(1))
     for what, day in (("装灯", 9), ("补漆", 14), ("立牌子", 20)):
-        actions.set_duty(owner=town.property, what=what, due=date(2026, 12, day), **how, **on(1))
-    row = actions.post(where="北门", posted_at=later(days=2), **how, **on(3))
+        actions.add_duty(owner=town.property, what=what, due=date(2026, 12, day), **how, **on(1))
+    row = actions.post_resolution(where="北门", posted_at=later(days=2), **how, **on(3))
     assert due(town, "resolutions.force", 3) == [date(2026, 12, 11)]
     assert [due(town, "resolutions.slips", days) for days in (17, 18)] == [[date(2026, 12, 11)], []]
-    actions.object_to(text="太贵", channel="paper", name="老周", **how, **on(3))
+    actions.object_to_resolution(text="太贵", channel="paper", name="老周", **how, **on(3))
     assert due(town, "resolutions.objections", 3) == [date(2026, 12, 4)]  # five working days from a Friday
     actions.answer_objections(orders=[1], upheld=False, reason="比过价了", **how, **on(4))
-    actions.put_in_force(**how, **on(26))
+    actions.put_resolution_in_force(**how, **on(26))
     assert {one.what: one.due_on.day for one in row.duties.all()} == {"装灯": 20, "补漆": 23, "立牌子": 20}

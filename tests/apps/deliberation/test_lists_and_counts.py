@@ -103,7 +103,7 @@ def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening
     assert all(words in page for words in ("赞成 5，反对 1", "原来记成赞成 1，反对 5", "填反了"))
     assert told(evening.people[0], "票数更正以后，动议通过")
     assert "meetings.resolve" in tasks(evening.town.clerk)
-    actions.resolve(number=evening.number, motion=motion.uuid, by=SYSTEM, now=timezone.now())
+    actions.create_resolution(number=evening.number, motion=motion.uuid, by=SYSTEM, now=timezone.now())
     assert "先撤销决议" in second.post(url, {"reason": "又错了", "hand_no": 6}).content.decode()
     assert not findings()
 
@@ -142,7 +142,7 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
         meetings.sign_in_attendee(person=person, **how)
     meetings.open_meeting_sitting(**how)
     actions.close_debate(motion=motion, **how)
-    assert actions.count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **how).state == "failed"
+    assert actions.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **how).state == "failed"
     assert not findings()
 
 
@@ -151,7 +151,7 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
     evening.sends("count", item=1, hand_yes=6)
     evening.sends("result", item=1, text="装")
     evening.sends("end")
-    actions.resolve(number=evening.number, motion=motion, by=SYSTEM, now=timezone.now())
+    actions.create_resolution(number=evening.number, motion=motion, by=SYSTEM, now=timezone.now())
     url = f"/desk/meetings/{evening.number}/count/{motion}/"
     assert "是算数的" in evening.keeper.post(url, {"reopen": 1}).content.decode()
     three_had_gone(evening)

@@ -13,7 +13,11 @@ from tests.apps.deliberation.story import Story
 
 def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
     now = timezone.now()
-    pieces = [piece for piece in news.pieces(NewsPeriod("BG/", now - timedelta(days=60), now)) if piece.key != "coming"]
+    pieces = [
+        piece
+        for piece in news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=60), now))
+        if piece.key != "coming"
+    ]
     assert len(pieces) == 2
     council = max(pieces, key=lambda piece: piece.weight)
     text = "".join(council.text)
@@ -26,5 +30,7 @@ def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
 def test_only_what_lies_in_the_span_is_told(story: Story) -> None:
     now = timezone.now()
     assert not [
-        piece for piece in news.pieces(NewsPeriod("BG/", now - timedelta(days=1), now)) if piece.key != "coming"
+        piece
+        for piece in news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=1), now))
+        if piece.key != "coming"
     ]

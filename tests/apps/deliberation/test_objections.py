@@ -49,9 +49,9 @@ def test_it_is_not_in_force_until_each_is_answered(story: Story, how: dict[str, 
     assert tasks(story.keeper)["resolutions.objections"].due == ResolutionObjection.objects.get(order=1).due_on
     actions.answer_objections(orders=[1, 2], upheld=False, reason="立在墙边", **how)
     with pytest.raises(Refusal, match="还有 1 条异议"):
-        actions.put_in_force(**how)
+        actions.put_resolution_in_force(**how)
     actions.answer_objections(orders=[3], upheld=False, reason="比过三家", **how)
-    actions.put_in_force(**how)
+    actions.put_resolution_in_force(**how)
     public = Client().get(page).content.decode()
     assert [word for word in ("立在墙边", "挡我家窗", "老周", "李志强") if word in public] == ["立在墙边"]
     assert told(Person.objects.get(name="李志强"), "比过三家")
@@ -63,7 +63,7 @@ def test_it_is_not_in_force_until_each_is_answered(story: Story, how: dict[str, 
 
 def test_one_that_is_upheld_sends_the_item_back(story: Story, how: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
-    actions.object_to(text="没问过我们", channel="paper", person=li, **how)
+    actions.object_to_resolution(text="没问过我们", channel="paper", person=li, **how)
     actions.answer_objections(orders=[1], upheld=True, reason="漏了一幢", **how)
     assert Resolution.objects.get(thread__number=story.waiting).state == "revoked"
     again = Meeting.objects.get(state="wanted", agenda__title="指路的牌子").thread.number
@@ -74,33 +74,33 @@ def test_one_that_is_upheld_sends_the_item_back(story: Story, how: dict[str, Any
 
 def test_revoked_while_it_hangs(story: Story, how: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
-    actions.object_to(text="太贵", channel="counter", person=li, **how)
-    actions.revoke(reason="街道统一做", **how)
+    actions.object_to_resolution(text="太贵", channel="counter", person=li, **how)
+    actions.revoke_resolution(reason="街道统一做", **how)
     assert ResolutionObjection.objects.get().answer == "moot"
     assert all(told(who, "街道统一做") for who in (li, story.unit, Person.objects.get(name="王桂芳")))
     assert not {"resolutions.force", "resolutions.objections"} & tasks(story.keeper).keys()
     with pytest.raises(Refusal, match="已经撤销"):
-        actions.put_in_force(**how)
+        actions.put_resolution_in_force(**how)
     with pytest.raises(Refusal, match="已经撤销"):
-        actions.object_to(text="还有", channel="web", **how)
+        actions.object_to_resolution(text="还有", channel="web", **how)
     assert "街道统一做" in Client().get(f"/meetings/{story.council}/paper/result/").content.decode()
     assert not findings()
 
 
 def test_nobody_answers_her_own_objection(story: Story, how: dict[str, Any]) -> None:
     li = str(Person.objects.get(name="李志强").uuid)
-    actions.object_to(text="不同意", channel="web", **(how | {"by": Viewer(ref="login:card", person=li)}))
+    actions.object_to_resolution(text="不同意", channel="web", **(how | {"by": Viewer(ref="login:card", person=li)}))
     with pytest.raises(Refusal, match="自己提的"):
         actions.answer_objections(
             orders=[1], upheld=True, reason="对", **(how | {"by": replace(story.keeper, person=li)})
         )
     with pytest.raises(Http404):
-        actions.object_to(text="替人提", channel="counter", **(how | {"by": ANONYMOUS}))
+        actions.object_to_resolution(text="替人提", channel="counter", **(how | {"by": ANONYMOUS}))
 
 
 def test_erasure_takes_her_words_and_leaves_the_answer(how: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
-    actions.object_to(text="挡我家窗", channel="counter", person=li, **how)
+    actions.object_to_resolution(text="挡我家窗", channel="counter", person=li, **how)
     actions.answer_objections(orders=[1], upheld=False, reason="立在墙边", **how)
     personal_data.find_personal_data_store("deliberation").erase(li, SYSTEM, how["now"])
     assert list(ResolutionObjection.objects.values_list("person", "text__text", "reason")) == [(None, "", "立在墙边")]
@@ -115,9 +115,9 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
     number = sitting.open().resolve()
     sitting.close()
     how: dict[str, Any] = sitting.how | {"number": number}
-    actions.set_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **how)
-    actions.post(where="公开栏", **how)
-    actions.object_to(text="太贵", channel="paper", **how)
+    actions.add_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **how)
+    actions.post_resolution(where="公开栏", **how)
+    actions.object_to_resolution(text="太贵", channel="paper", **how)
     actions.answer_objections(orders=[1], upheld=True, reason="没有比价", **how)
     assert "没有比价" in Client().get(f"/t/{story.matter}/").text
     assert told(Person.objects.get(name="王桂芳"), "没有比价")
@@ -128,8 +128,10 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
 def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> None:
     now, day = timezone.now(), timedelta(days=1)
     duty = {"owner": Group.objects.filter(answers=True).earliest("pk"), "what": "立灯", "due": (now + 60 * day).date()}
-    actions.set_duty(number=story.waiting, **duty, by=story.keeper, now=now)
-    actions.post(number=story.waiting, where="公告栏", posted_at=now + day, by=story.keeper, now=now + 5 * day)
+    actions.add_duty(number=story.waiting, **duty, by=story.keeper, now=now)
+    actions.post_resolution(
+        number=story.waiting, where="公告栏", posted_at=now + day, by=story.keeper, now=now + 5 * day
+    )
     row = Resolution.objects.get(thread__number=story.waiting)
     until = row.posted_until
     for days in (4, 2):

@@ -12,9 +12,9 @@ from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.paper import after, before, room
-from mulin.apps.deliberation.paper.frame import frame
-from mulin.apps.deliberation.paper.minutes import minutes
-from mulin.apps.deliberation.queries.meeting import Answered, record, shown
+from mulin.apps.deliberation.paper.frame import build_meeting_letterhead
+from mulin.apps.deliberation.paper.minutes import build_minutes_printout
+from mulin.apps.deliberation.queries.meeting import AnsweredOpinion, build_meeting_page, load_meeting_record
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.meetings.actions import create_meeting
 from mulin.core.meetings.models import Meeting
@@ -129,18 +129,24 @@ def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
 
 
 def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
-    page = shown(record(Meeting.objects.get(thread__number=story.council)), ANONYMOUS, now=timezone.now())
+    page = build_meeting_page(
+        load_meeting_record(Meeting.objects.get(thread__number=story.council)), ANONYMOUS, now=timezone.now()
+    )
     topic, words = page.topics[0], "字" * 4000
     item = replace(topic.item, disposition=words, material=words * 5)
-    said = [Answered("for", words, "partly", "部分采纳", words)]
+    said = [AnsweredOpinion("for", words, "partly", "部分采纳", words)]
     long = replace(topic, item=item, votes=[replace(topic.votes[0], text=words[:2000])], opinions=said)
     page = replace(page, topics=[long])
-    around = frame(page.meeting, link="http://mulin.example/m", day=date(2026, 1, 1))
-    for made in (after.result(page, around), after.promises(page, around), before.agenda(page, around)):
+    around = build_meeting_letterhead(page.meeting, link="http://mulin.example/m", day=date(2026, 1, 1))
+    for made in (
+        after.build_meeting_result_poster(page, around),
+        after.build_commitments_poster(page, around),
+        before.build_agenda_printout(page, around),
+    ):
         assert made.content()
-    assert room.ballots(page, around, words[:2000], count=1)[0].content()
+    assert room.build_motion_ballots(page, around, words[:2000], count=1)[0].content()
     typed = f"{words}\n议题：{words}\n一、停车\n{words}"
-    assert minutes(page.meeting, page.state, typed, around).content()
+    assert build_minutes_printout(page.meeting, page.state, typed, around).content()
 
 
 def test_paper_in_english_is_no_longer_than_it_may_be(story: Story) -> None:

@@ -16,7 +16,7 @@ def wall(text):
 
 
 def step(state, verb, at="11-25T10:00", **fact):
-    return resolution.step(state, EntryData(verb, "login:x", "", wall(at), fact))
+    return resolution.apply_resolution_entry(state, EntryData(verb, "login:x", "", wall(at), fact))
 
 
 def with_duty(due="2026-12-01", budget=0, passed_at="11-24T19:30"):

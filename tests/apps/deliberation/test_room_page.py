@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion, Opinion, Remark, Speech
-from mulin.apps.deliberation.rules.arrivals import on, read
+from mulin.apps.deliberation.rules.arrivals import parse_sign_in_sheet, resolve_meeting_time
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting
@@ -121,7 +121,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
 
 
 def test_a_sheet_is_read_as_people_write():
-    lines = list(read("1、阿依古丽 买买提 3幢201 7：05\n王桂芳\t19:10 20:30\n , \n"))
+    lines = list(parse_sign_in_sheet("1、阿依古丽 买买提 3幢201 7：05\n王桂芳\t19:10 20:30\n , \n"))
     assert [(one.who, one.door) for one in lines] == [("阿依古丽 买买提", "3幢201"), ("王桂芳", "")]
     assert [f"{one.came:%H:%M}" for one in lines] == ["07:05", "19:10"]
     assert f"{lines[1].went:%H:%M}" == "20:30"
@@ -140,11 +140,11 @@ def test_a_sheet_is_read_as_people_write():
     ],
 )
 def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
-    *_above, one = read(line)
+    *_above, one = parse_sign_in_sheet(line)
     begins = timezone.localtime().replace(hour=19, minute=0)
     assert (one.who, one.door) == ("王桂芳", "3-201")
-    assert [at and on(begins, at).time() for at in (one.came, one.went)] == [came, went]
-    assert not went or on(begins, one.went) > begins
+    assert [at and resolve_meeting_time(begins, at).time() for at in (one.came, one.went)] == [came, went]
+    assert not went or resolve_meeting_time(begins, one.went) > begins
 
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():

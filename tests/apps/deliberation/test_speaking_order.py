@@ -4,13 +4,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.deliberation.rules.speaking import order
+from mulin.apps.deliberation.rules.speaking import order_speaking_queue
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.rooms import COUNCIL, Rules, seat
 
 
 def turns(rules: Rules) -> list[str]:
-    return [rules.room.speeches[name].seat for name in order(rules.room, 1, COUNCIL)]
+    return [rules.room.speeches[name].seat for name in order_speaking_queue(rules.room, 1, COUNCIL)]
 
 
 def test_for_and_against_take_turns() -> None:
@@ -103,8 +103,8 @@ def test_everybody_who_asked_gets_one_turn_and_nobody_twice_before_another(asks:
             continue
     wanted = [rules.room.speeches[name].seat for name in rules.room.list_floor_requests(1)]
     assert sorted(turns(rules)) == sorted(wanted)
-    got = order(rules.room, 1, COUNCIL)
+    got = order_speaking_queue(rules.room, 1, COUNCIL)
     for minute, name in enumerate(got, 100):  # following the list one by one, each is always the first of what is left
-        assert order(rules.room, 1, COUNCIL)[0] == name
+        assert order_speaking_queue(rules.room, 1, COUNCIL)[0] == name
         speech = rules.room.speeches[name]
         rules.say("spoken", minute, item=1, seat=speech.seat, side=speech.side, seconds=1, speech=name, gist=None)

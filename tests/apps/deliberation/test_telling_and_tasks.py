@@ -45,7 +45,7 @@ def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
 
 def test_the_due_day_is_told_once(story: Story) -> None:
     for days, times in ((16, 0), (17, 1), (18, 1)):
-        informing.remind(now=story.start + timedelta(days=days))
+        informing.send_due_duty_reminders(now=story.start + timedelta(days=days))
         assert len(told(story.unit, "日子到了")) == times
 
 
@@ -100,9 +100,9 @@ def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
     li = Person.objects.get(name="李志强")
     how: dict[str, Any] = {"number": story.council, "by": story.keeper, "now": timezone.now()}
     seat = meetings.sign_in_attendee(person=li, at=story.start, **how).uuid
-    given = actions.give(item=3, seat=seat, side="against", text="字太小", at=story.start, **how)
+    given = actions.record_opinion(item=3, seat=seat, side="against", text="字太小", at=story.start, **how)
     assert "meetings.opinions" in tasks(story.keeper)
-    actions.answer(opinion=given.uuid, answer="adopted", reason="字放大一倍", **how)
+    actions.answer_opinion(opinion=given.uuid, answer="adopted", reason="字放大一倍", **how)
     hang(story, how["now"])
     assert "meetings.opinions" not in tasks(story.keeper)
     assert told(li, "采纳：字放大一倍")
@@ -110,7 +110,7 @@ def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
 
 
 def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
-    actions.revoke(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
+    actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
     assert Commitment.objects.get().dropped_at
     assert Matter.objects.filter(phase="accepted", due_at__gt=timezone.now()).exists()
     assert "这一项不再办" in Client().get(reverse("voice:thread", args=[story.matter])).content.decode()
@@ -120,11 +120,11 @@ def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
 def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     due = to_local_date(now) + timedelta(days=40)
-    actions.set_duty(
+    actions.add_duty(
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
     )
     hang(story, now)
-    answering.deliver(
+    answering.deliver_commitment(
         number=story.matter,
         commitment=Commitment.objects.get().uuid,
         text="划了",
@@ -132,7 +132,7 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
         by=unit,
         now=now,
     )
-    actions.put_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
+    actions.put_resolution_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
     assert any("补漆" in task.text for task in owed.list_open_tasks(unit, now=now))
     assert not findings()
 
@@ -185,9 +185,9 @@ def list_waiting(word: str) -> list[str]:
 
 def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
     assert not list_waiting("有异议可以")
-    informing.remind(now=story.start + timedelta(days=17))
+    informing.send_due_duty_reminders(now=story.start + timedelta(days=17))
     assert len(list_waiting("日子到了")) == 1
-    actions.revoke(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
+    actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
     assert not list_waiting("日子到了")
 
 

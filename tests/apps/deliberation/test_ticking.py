@@ -8,9 +8,9 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.deliberation.queries.meeting import record
-from mulin.apps.deliberation.queries.minutes import draft
-from mulin.apps.deliberation.rules.ticking import read_slip
+from mulin.apps.deliberation.queries.meeting import load_meeting_record
+from mulin.apps.deliberation.queries.minutes import draft_minutes
+from mulin.apps.deliberation.rules.ticking import parse_option_ballot
 from mulin.core import priorities
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
@@ -38,13 +38,13 @@ def evening(db: None) -> Evening:
     ],
 )  # fmt: skip
 def test_a_slip_is_read(typed: str, top: int, slip: object) -> None:
-    assert read_slip(typed, top) == slip
+    assert parse_option_ballot(typed, top) == slip
 
 
 @pytest.mark.parametrize("typed", ["1-3", "4", "10", "十二", "长凳", "。"])
 def test_a_slip_is_not_guessed(typed: str) -> None:
     with pytest.raises(Refusal, match="看不懂"):
-        read_slip(typed, 3)
+        parse_option_ballot(typed, 3)
 
 
 def test_from_the_list_to_the_wall(evening: Evening) -> None:
@@ -63,7 +63,7 @@ def test_from_the_list_to_the_wall(evening: Evening) -> None:
     assert "已经记了结果" in evening.sends("slips", item=1, text="2")["error"]
     evening.does("end")
     pages = [Client().get(f"/meetings/{evening.number}/{more}").text for more in ("", "paper/result/")]
-    for page in (*pages, draft(record(Meeting.objects.get()), now=timezone.now())):
+    for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
         assert all(part in page for part in ("还差 3,000 元", "再多 2 个勾", "收回 4 张", "作废 1 张", "剩 1,000 元"))
     assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
         "长凳",

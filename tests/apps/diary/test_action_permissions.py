@@ -14,37 +14,39 @@ AUTHOR = "author"
 
 @who_may(
     {
-        entries.write: "voice.record",
-        entries.report: "voice.record",
-        entries.take: AUTHOR,
-        entries.change: AUTHOR,
-        entries.add: AUTHOR,
-        entries.tag: AUTHOR,
-        entries.settle: AUTHOR,
-        entries.follow: AUTHOR,
-        entries.done: AUTHOR,
-        entries.draw: AUTHOR,
-        handover.hand_over: "signed in but not successor",
-        handover.take_back: AUTHOR,
+        entries.save_diary_entry: "voice.record",
+        entries.save_note_as_voice: "voice.record",
+        entries.lock_own_entry: AUTHOR,
+        entries.update_diary_entry: AUTHOR,
+        entries.append_to_diary_entry: AUTHOR,
+        entries.tag_diary_entry: AUTHOR,
+        entries.record_diary_resolution: AUTHOR,
+        entries.set_follow_up_date: AUTHOR,
+        entries.mark_diary_item_done: AUTHOR,
+        entries.create_voice_from_entry: AUTHOR,
+        handover.hand_over_diary: "signed in but not successor",
+        handover.revoke_diary_handover: AUTHOR,
     }
 )
 def test_a_diary(s: Scene) -> None:
-    place, note = s.world.gh, entries.Note("王阿婆说灯坏了", s.world.gh, s.now, s.now)
-    s.do(entries.write, note=note, by=s.worker)
-    s.do(entries.report, note=entries.Note("路灯不亮", place, s.now, s.now), by=s.worker)
+    place, note = s.world.gh, entries.DiaryInput("王阿婆说灯坏了", s.world.gh, s.now, s.now)
+    s.do(entries.save_diary_entry, note=note, by=s.worker)
+    s.do(entries.save_note_as_voice, note=entries.DiaryInput("路灯不亮", place, s.now, s.now), by=s.worker)
     s.party("author", s.worker)
     s.party("successor", s.colleague)
-    s.do(entries.write, note=note, allowed="author and voice.record", by=s.worker)  # her device sends it again
-    s.do(handover.hand_over, successor=UUID(s.colleague.ref.removeprefix("login:")), by=s.worker)
+    s.do(
+        entries.save_diary_entry, note=note, allowed="author and voice.record", by=s.worker
+    )  # her device sends it again
+    s.do(handover.hand_over_diary, successor=UUID(s.colleague.ref.removeprefix("login:")), by=s.worker)
 
     do = partial(s.do, uuid=note.uuid, by=s.worker)
-    do(entries.take)
-    do(entries.change, text="王阿婆说三楼的灯坏了", community=place, door="", heard_at=s.now)
-    do(entries.add, text="是上个月坏的")
-    do(entries.tag, people=[], household="")
-    do(entries.tag, people=[str(s.world.wang.uuid)], household="", allowed="author and people.read")
-    do(entries.settle, settled=entries.Settled(Way.WATCHED, "去看看", due_on=s.today))
-    do(entries.follow, on=s.today)
-    do(entries.done, thing=None)
-    do(entries.draw, words="灯坏了", place=place, person=None)
-    s.do(handover.take_back, handover=DiaryHandOver.objects.get().uuid, by=s.worker)
+    do(entries.lock_own_entry)
+    do(entries.update_diary_entry, text="王阿婆说三楼的灯坏了", community=place, door="", heard_at=s.now)
+    do(entries.append_to_diary_entry, text="是上个月坏的")
+    do(entries.tag_diary_entry, people=[], household="")
+    do(entries.tag_diary_entry, people=[str(s.world.wang.uuid)], household="", allowed="author and people.read")
+    do(entries.record_diary_resolution, settled=entries.Resolution(Way.WATCHED, "去看看", due_on=s.today))
+    do(entries.set_follow_up_date, on=s.today)
+    do(entries.mark_diary_item_done, thing=None)
+    do(entries.create_voice_from_entry, words="灯坏了", place=place, person=None)
+    s.do(handover.revoke_diary_handover, handover=DiaryHandOver.objects.get().uuid, by=s.worker)

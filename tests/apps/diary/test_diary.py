@@ -12,10 +12,10 @@ from django.http import Http404
 from django.utils import timezone
 
 from mulin.apps.diary.actions import entries
-from mulin.apps.diary.actions.entries import Note, Settled
-from mulin.apps.diary.actions.handover import hand_over, take_back
+from mulin.apps.diary.actions.entries import DiaryInput, Resolution
+from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_handover
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryHandOver, DiaryThing, DiaryVoice
-from mulin.apps.diary.personal_data import strike
+from mulin.apps.diary.personal_data import redact_person_from_entry
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
@@ -31,9 +31,9 @@ from tests.world import NOON, World, later, photo
 DAY = timedelta(days=1)
 
 
-def note(world: World, text: str = "楼道灯不亮", **more: object) -> Note:
+def note(world: World, text: str = "楼道灯不亮", **more: object) -> DiaryInput:
     kept = {"heard_at": NOON, "written_at": NOON, "door": "3-201", "community": world.gh} | more
-    return Note(text=text, **kept)  # type: ignore[arg-type]
+    return DiaryInput(text=text, **kept)  # type: ignore[arg-type]
 
 
 def texts(rows: object) -> list[str]:
@@ -41,37 +41,39 @@ def texts(rows: object) -> list[str]:
 
 
 def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
-    one = note(world, settled=Settled("watched", whom="物业", due_on=date(2026, 3, 5)))
+    one = note(world, settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)))
     for _ in range(3):
-        entries.write(note=one, by=world.worker, now=NOON)
+        entries.save_diary_entry(note=one, by=world.worker, now=NOON)
     assert (DiaryEntry.objects.count(), DiaryThing.objects.count(), Entry.objects.count()) == (1, 1, 0)
     assert DiaryEntry.objects.get().place == world.door
 
 
 def test_entries_stand_in_the_order_in_which_things_were_heard(world: World) -> None:
     for minute in (3, 1, 2):
-        entries.write(note=note(world, str(minute), heard_at=later(minutes=-minute)), by=world.worker, now=NOON)
-    assert texts(queries.entries(world.worker)) == ["1", "2", "3"]
+        entries.save_diary_entry(
+            note=note(world, str(minute), heard_at=later(minutes=-minute)), by=world.worker, now=NOON
+        )
+    assert texts(queries.select_diary_entries(world.worker)) == ["1", "2", "3"]
 
 
 def test_later_words_of_one_phone_replace_its_earlier_ones_and_these_do_not_come_back(world: World) -> None:
     one = note(world, "先写的")
-    entries.write(note=one, by=world.worker, now=NOON)
+    entries.save_diary_entry(note=one, by=world.worker, now=NOON)
     two = replace(
         one,
         text="改过的",
         written_at=later(minutes=2),
         replaces=(NOON,),
         door="3-202",
-        settled=Settled("watched", whom="物业", due_on=date(2026, 3, 5)),
+        settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)),
     )
     for sent in (two, one, two):
-        entry = entries.write(note=sent, by=world.worker, now=later(minutes=3))
+        entry = entries.save_diary_entry(note=sent, by=world.worker, now=later(minutes=3))
     assert texts(DiaryEntry.objects.all()) == ["改过的"]
     assert (entry.door, entry.additions.count(), entry.things.count()) == ("3-202", 0, 1)
     after = note(world, "两天后才连上", written_at=later(minutes=9), uuid=one.uuid, replaces=(NOON, later(minutes=2)))
     for _ in range(2):
-        entries.write(note=after, by=world.worker, now=later(days=2))
+        entries.save_diary_entry(note=after, by=world.worker, now=later(days=2))
     assert texts(DiaryEntry.objects.all()) == ["改过的"]
     assert texts(DiaryAddition.objects.all()) == ["两天后才连上"]
 
@@ -80,19 +82,23 @@ def test_later_words_of_one_phone_replace_its_earlier_ones_and_these_do_not_come
 def test_words_that_were_not_before_her_are_never_overwritten(world: World, minutes: int) -> None:
     """A phone that is wrong about the time, or was without a connection, against what the tablet put right."""
     first = note(world, "灯不亮")
-    entry = entries.write(note=first, by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=first, by=world.worker, now=NOON)
     place = {"community": world.gh, "door": "3-201", "heard_at": NOON}
-    entries.change(uuid=entry.uuid, text="灯不亮，平板上改的", by=world.worker, now=later(minutes=1), **place)
-    entries.write(note=first, by=world.worker, now=later(minutes=2))  # the phone never heard that it had arrived
+    entries.update_diary_entry(
+        uuid=entry.uuid, text="灯不亮，平板上改的", by=world.worker, now=later(minutes=1), **place
+    )
+    entries.save_diary_entry(
+        note=first, by=world.worker, now=later(minutes=2)
+    )  # the phone never heard that it had arrived
     mine = replace(first, text="灯不亮，手机上改的", written_at=later(minutes=minutes), replaces=(NOON,))
     for _ in range(2):
-        entries.write(note=mine, by=world.worker, now=later(minutes=9))
+        entries.save_diary_entry(note=mine, by=world.worker, now=later(minutes=9))
     entry.refresh_from_db()
     assert (entry.text, texts(entry.additions.all())) == ("灯不亮，平板上改的", ["灯不亮，手机上改的"])
 
 
 def test_a_form_opened_before_another_change_is_told_so_and_keeps_its_words(world: World) -> None:
-    entry = entries.write(note=note(world), by=world.worker, now=timezone.now())
+    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=timezone.now())
     client = signed_in("gh-worker", "worker", world.gh)
     page = f"/desk/diary/{entry.uuid}/"
     seen = re.findall(r'name="seen" value="([0-9a-f]{64})"', client.get(f"{page}?do=change").content.decode())
@@ -107,13 +113,13 @@ def test_a_form_opened_before_another_change_is_told_so_and_keeps_its_words(worl
 
 
 def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: World) -> None:
-    entry = entries.write(note=note(world), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
     change = {"uuid": entry.uuid, "community": world.gh, "door": "3-202", "heard_at": NOON, "by": world.worker}
-    entries.change(text="三楼的灯不亮", now=NOON + DAY, **change)
+    entries.update_diary_entry(text="三楼的灯不亮", now=NOON + DAY, **change)
     with pytest.raises(Refusal):
-        entries.change(text="改不了了", now=NOON + DAY + timedelta(seconds=1), **change)
-    entries.add(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
-    entries.add(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
+        entries.update_diary_entry(text="改不了了", now=NOON + DAY + timedelta(seconds=1), **change)
+    entries.append_to_diary_entry(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
+    entries.append_to_diary_entry(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
     entry.refresh_from_db()
     assert (entry.text, entry.place.name, texts(entry.additions.all())) == ("三楼的灯不亮", "3 幢 202", ["修好了"])
 
@@ -124,48 +130,50 @@ def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: Worl
         ("", None, NOON),
         (" \n", None, NOON),
         ("字" * 20_001, None, NOON),
-        ("好", Settled("together"), NOON),
-        ("好", Settled("watched", whom="物业"), NOON),
+        ("好", Resolution("together"), NOON),
+        ("好", Resolution("watched", whom="物业"), NOON),
         ("好", None, later(minutes=6)),
         ("好", None, later(days=-365 * 61)),
     ],
 )
 def test_what_cannot_be_is_refused_with_a_sentence(
-    world: World, text: str, settled: Settled | None, heard: datetime
+    world: World, text: str, settled: Resolution | None, heard: datetime
 ) -> None:
     with pytest.raises(Refusal, match="。"):
-        entries.write(note=note(world, text, settled=settled, heard_at=heard), by=world.worker, now=NOON)
+        entries.save_diary_entry(note=note(world, text, settled=settled, heard_at=heard), by=world.worker, now=NOON)
     assert not DiaryEntry.objects.exists()
 
 
 def test_a_door_nobody_knows_is_kept_as_it_was_typed_and_makes_no_place(world: World) -> None:
-    entry = entries.write(note=note(world, door="9-909"), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=note(world, door="9-909"), by=world.worker, now=NOON)
     assert (entry.door, entry.place) == ("9-909", world.gh)
 
 
 def test_a_line_of_keywords_finds_its_door_and_who_is_meant_there(world: World) -> None:
     said = "3幢201王奶奶 水管漏 已联系物业"
-    entry = entries.write(note=note(world, said, door=""), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=note(world, said, door=""), by=world.worker, now=NOON)
     assert (entry.text, entry.door, entry.place) == (said, "3幢201", world.door)
-    assert queries.called(queries.living_at(entry, world.worker)[1], said) == [world.wang]
-    elsewhere = entries.write(note=note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON)
+    assert queries.guess_mentioned_person(queries.list_residents_at_entry(entry, world.worker)[1], said) == [world.wang]
+    elsewhere = entries.save_diary_entry(note=note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON)
     assert (elsewhere.door, elsewhere.place) == ("", world.gh)
 
 
 def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
-    one = note(world, "只有我看得到", settled=Settled("watched", due_on=date(2026, 3, 5)))
-    entry = entries.write(note=one, by=world.worker, now=NOON)
+    one = note(world, "只有我看得到", settled=Resolution("watched", due_on=date(2026, 3, 5)))
+    entry = entries.save_diary_entry(note=one, by=world.worker, now=NOON)
     thing = entry.things.get().uuid
     for other in (world.colleague, world.stranger, world.callback, world.clerk, world.unit, SYSTEM):
         for purpose in ("read", "list", "search", "print", "export"):
             assert not gate.filter_visible(DiaryEntry.objects.all(), other, purpose).exists()
-        assert not queries.load_due(queries.list_open(other), today=date(2026, 3, 9))
+        assert not queries.load_due_diary_items(queries.select_open_diary_items(other), today=date(2026, 3, 9))
     for act in (
-        lambda by: entries.write(note=replace(one, text="抢来的"), by=by, now=NOON),
-        lambda by: entries.add(uuid=entry.uuid, text="多嘴", by=by, now=NOON),
-        lambda by: entries.done(uuid=entry.uuid, thing=thing, by=by, now=NOON),
-        lambda by: entries.tag(uuid=entry.uuid, people=[], household="", by=by, now=NOON),
-        lambda by: entries.draw(uuid=entry.uuid, words="灯", place=world.door, person=None, by=by, now=NOON),
+        lambda by: entries.save_diary_entry(note=replace(one, text="抢来的"), by=by, now=NOON),
+        lambda by: entries.append_to_diary_entry(uuid=entry.uuid, text="多嘴", by=by, now=NOON),
+        lambda by: entries.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=by, now=NOON),
+        lambda by: entries.tag_diary_entry(uuid=entry.uuid, people=[], household="", by=by, now=NOON),
+        lambda by: entries.create_voice_from_entry(
+            uuid=entry.uuid, words="灯", place=world.door, person=None, by=by, now=NOON
+        ),
     ):
         with pytest.raises(Http404):
             act(world.colleague)
@@ -174,24 +182,25 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
 
 def test_what_is_late_stands_on_top_until_it_is_done(world: World) -> None:
     for text, day in (("后", 9), ("先", 3)):
-        settled = Settled("watched", whom="物业", due_on=date(2026, 3, day))
-        entries.write(note=note(world, text, settled=settled), by=world.worker, now=NOON)
-    again = entries.write(note=note(world, "回头", follow_on=date(2026, 3, 5)), by=world.worker, now=NOON)
-    due = queries.load_due(queries.list_open(world.worker), today=date(2026, 3, 6))
+        settled = Resolution("watched", whom="物业", due_on=date(2026, 3, day))
+        entries.save_diary_entry(note=note(world, text, settled=settled), by=world.worker, now=NOON)
+    again = entries.save_diary_entry(note=note(world, "回头", follow_on=date(2026, 3, 5)), by=world.worker, now=NOON)
+    due = queries.load_due_diary_items(queries.select_open_diary_items(world.worker), today=date(2026, 3, 6))
     assert [(one.entry.text, one.late) for one in due] == [("先", True), ("回头", True), ("后", False)]
-    entries.done(uuid=due[0].entry.uuid, thing=due[0].thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
-    entries.done(uuid=again.uuid, thing=None, by=world.worker, now=NOON)
-    assert [one.entry.text for one in queries.load_due(queries.list_open(world.worker), today=date(2026, 3, 6))] == [
-        "后"
-    ]
+    entries.mark_diary_item_done(uuid=due[0].entry.uuid, thing=due[0].thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
+    entries.mark_diary_item_done(uuid=again.uuid, thing=None, by=world.worker, now=NOON)
+    assert [
+        one.entry.text
+        for one in queries.load_due_diary_items(queries.select_open_diary_items(world.worker), today=date(2026, 3, 6))
+    ] == ["后"]
 
 
 def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> None:
-    entry = entries.write(
+    entry = entries.save_diary_entry(
         note=note(world, "王桂芳说灯不亮；她儿子欠着债", heard_at=later(hours=-5)), by=world.worker, now=NOON
     )
     slips = [
-        entries.draw(
+        entries.create_voice_from_entry(
             uuid=entry.uuid, words=words, place=world.door, person=world.wang, by=world.worker, now=NOON, key=words
         )
         for words in ("灯不亮", "石阶松了", "灯不亮")
@@ -211,8 +220,10 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
 
 
 def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
-    entry = entries.write(note=note(world), by=world.worker, now=NOON)
-    entries.draw(uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
+    entries.create_voice_from_entry(
+        uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
+    )
     DiaryEntry.objects.update(author=world.colleague.ref)
     check = next(one for one in checks.list_integrity_checks() if one.name == "民情日记")
     assert ["不是从这本日记里提出来的" in one.what for one in check.run() if not isinstance(one, int)] == [True]
@@ -220,18 +231,18 @@ def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
 
 def test_words_are_found_in_ones_own_diary_alone(world: World) -> None:
     for by in (world.worker, world.colleague):
-        entry = entries.write(note=note(world, f"灯不亮 {by.name}"), by=by, now=NOON)
-        entries.add(uuid=entry.uuid, text="后来装了感应灯", by=by, now=NOON)
+        entry = entries.save_diary_entry(note=note(world, f"灯不亮 {by.name}"), by=by, now=NOON)
+        entries.append_to_diary_entry(uuid=entry.uuid, text="后来装了感应灯", by=by, now=NOON)
     for words in ("不亮", "感应", "灯", "3-201"):
-        assert texts(queries.found(world.worker, words)) == [f"灯不亮 {world.worker.name}"]
-    assert not queries.found(world.clerk, "灯")
+        assert texts(queries.search_diary_entries(world.worker, words)) == [f"灯不亮 {world.worker.name}"]
+    assert not queries.search_diary_entries(world.clerk, "灯")
 
 
 def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
-    tagged = entries.write(note=note(world, "3-201 王桂芳摔了一跤"), by=world.worker, now=NOON)
-    entries.tag(uuid=tagged.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
-    named = entries.write(note=note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON)
-    entries.add(uuid=named.uuid, text="王桂芳出院了", by=world.worker, now=NOON)
+    tagged = entries.save_diary_entry(note=note(world, "3-201 王桂芳摔了一跤"), by=world.worker, now=NOON)
+    entries.tag_diary_entry(uuid=tagged.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
+    named = entries.save_diary_entry(note=note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON)
+    entries.append_to_diary_entry(uuid=named.uuid, text="王桂芳出院了", by=world.worker, now=NOON)
     part = personal_data.find_personal_data_store("diary")
     assert part
     rows = list(part.lines(world.wang))
@@ -243,13 +254,13 @@ def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
     tagged.refresh_from_db()
     assert (tagged.door, tagged.place, tagged.people.count()) == ("", world.gh, 0)
     assert not list(part.lines(world.wang))
-    assert not queries.found(world.worker, "王桂芳")
+    assert not queries.search_diary_entries(world.worker, "王桂芳")
 
 
 def test_a_diary_goes_after_ten_years(world: World) -> None:
-    old = entries.write(note=note(world, "十年前"), by=world.worker, now=NOON)
-    entries.draw(uuid=old.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON)
-    entries.write(note=note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653))
+    old = entries.save_diary_entry(note=note(world, "十年前"), by=world.worker, now=NOON)
+    entries.create_voice_from_entry(uuid=old.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON)
+    entries.save_diary_entry(note=note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653))
     before = Findable.objects.count()
     gone = {
         name: went
@@ -263,30 +274,30 @@ def test_a_diary_goes_after_ten_years(world: World) -> None:
 
 
 def test_people_of_elsewhere_are_not_tagged(world: World) -> None:
-    entry = entries.write(note=note(world), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
     for unknown in (uuid4(), UUID(int=0)):
         with pytest.raises(Http404):
-            entries.tag(uuid=entry.uuid, people=[str(unknown)], household="", by=world.worker, now=NOON)
-    households, people = queries.living_at(entry, world.worker)
+            entries.tag_diary_entry(uuid=entry.uuid, people=[str(unknown)], household="", by=world.worker, now=NOON)
+    households, people = queries.list_residents_at_entry(entry, world.worker)
     assert (len(households), people) == (1, [world.wang])
 
 
 def test_only_a_handing_over_lets_a_colleague_read_and_only_what_was_there(world: World) -> None:
-    entry = entries.write(note=note(world, "交接前"), by=world.worker, now=NOON)
-    entries.tag(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
-    hand_over(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
-    entries.write(note=note(world, "交接后"), by=world.worker, now=later(minutes=2))
-    assert texts(queries.entries(world.colleague, author=world.worker.ref)) == ["交接前"]
+    entry = entries.save_diary_entry(note=note(world, "交接前"), by=world.worker, now=NOON)
+    entries.tag_diary_entry(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
+    hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
+    entries.save_diary_entry(note=note(world, "交接后"), by=world.worker, now=later(minutes=2))
+    assert texts(queries.select_diary_entries(world.colleague, author=world.worker.ref)) == ["交接前"]
     assert not gate.filter_visible(DiaryEntry.objects.all(), world.colleague, "search")
-    assert not queries.entries(world.clerk, author=world.worker.ref)
+    assert not queries.select_diary_entries(world.clerk, author=world.worker.ref)
     said = Look.objects.get()
     assert (said.subject, said.field, said.viewer) == (world.wang.uuid, "diary", world.colleague.ref)
     with pytest.raises(Http404):
-        entries.add(uuid=entry.uuid, text="多嘴", by=world.colleague, now=NOON)
+        entries.append_to_diary_entry(uuid=entry.uuid, text="多嘴", by=world.colleague, now=NOON)
     with pytest.raises(Http404):
-        take_back(handover=DiaryHandOver.objects.get().uuid, by=world.colleague, now=later(minutes=3))
-    take_back(handover=DiaryHandOver.objects.get().uuid, by=world.worker, now=later(minutes=3))
-    assert not queries.entries(world.colleague, author=world.worker.ref)
+        revoke_diary_handover(handover=DiaryHandOver.objects.get().uuid, by=world.colleague, now=later(minutes=3))
+    revoke_diary_handover(handover=DiaryHandOver.objects.get().uuid, by=world.worker, now=later(minutes=3))
+    assert not queries.select_diary_entries(world.colleague, author=world.worker.ref)
 
 
 CANARY = "日记里的金丝雀甲子"
@@ -297,7 +308,7 @@ CANARY = "日记里的金丝雀甲子"
     [("gh-colleague", "secretary", "gh"), ("office-1", "office", "street"), ("callback", "steward", "street")],
 )
 def test_no_page_of_anybody_else_holds_a_word_of_it(world: World, name: str, role: str, place: str) -> None:
-    entry = entries.write(note=note(world, CANARY, heard_at=later(days=-1)), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=note(world, CANARY, heard_at=later(days=-1)), by=world.worker, now=NOON)
     own = signed_in("gh-worker", "worker", world.gh)
     assert CANARY in own.get("/desk/diary/").content.decode()
     assert CANARY in own.get(f"/desk/diary/?q={CANARY}").content.decode()
@@ -315,9 +326,11 @@ def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world
         check = next(one for one in checks.list_integrity_checks() if one.name == "民情日记")
         return [one.what for one in check.run() if not isinstance(one, int)]
 
-    entry = entries.write(note=note(world, "", door="", photos=(photo(), photo("red"))), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(
+        note=note(world, "", door="", photos=(photo(), photo("red"))), by=world.worker, now=NOON
+    )
     assert found() == []
-    strike(entry, world.wang)
+    redact_person_from_entry(entry, world.wang)
     assert (entry.photos.count(), found()) == (0, [])
     DiaryEntry.objects.update(text="")
     assert found() == ["日记是空的，或者太长"]

@@ -10,7 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto
-from mulin.apps.diary.personal_data import strike
+from mulin.apps.diary.personal_data import redact_person_from_entry
 from mulin.apps.voice.models import Voice
 from tests.browsers import signed_in
 from tests.world import World, photo
@@ -81,7 +81,7 @@ def test_a_note_becomes_a_voice_later_with_its_photo(world: World, worker: Clien
 
 def test_forgetting_a_resident_removes_the_photos_of_entries_about_her(world: World, worker: Client) -> None:
     worker.post(NOTE, note(world, text="王桂芳家漏水"))
-    strike(DiaryEntry.objects.get(), world.wang)
+    redact_person_from_entry(DiaryEntry.objects.get(), world.wang)
     assert not DiaryPhoto.objects.exists()
 
 

@@ -9,7 +9,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from mulin.apps.diary.actions import entries
-from mulin.apps.diary.actions.entries import Note, Settled
+from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.queries import entries as queries
 from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
@@ -21,9 +21,9 @@ MOST = 12
 def fill(world: World, count: int) -> None:
     now = timezone.now()
     for n in range(count):
-        pressed = Settled("watched", whom="物业", due_on=to_local_date(now) + timedelta(days=n % 7 - 3))
+        pressed = Resolution("watched", whom="物业", due_on=to_local_date(now) + timedelta(days=n % 7 - 3))
         at = now - timedelta(hours=n)
-        note = Note(
+        note = DiaryInput(
             text=f"灯不亮 {n}",
             community=world.gh,
             door="3-201",
@@ -32,9 +32,11 @@ def fill(world: World, count: int) -> None:
             follow_on=to_local_date(now) if n % 2 else None,
             settled=pressed,
         )
-        entry = entries.write(note=note, by=world.worker, now=now)
-        entries.tag(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=now)
-        entries.draw(uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=now)
+        entry = entries.save_diary_entry(note=note, by=world.worker, now=now)
+        entries.tag_diary_entry(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=now)
+        entries.create_voice_from_entry(
+            uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=now
+        )
 
 
 def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: World) -> None:
@@ -56,7 +58,7 @@ def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
     today = date(2000, 1, 1)
     worker = signed_in("gh-worker", "worker", world.gh)
     keys = [list(worker.get(f"/desk/diary/due/?page={n}").context["page"]) for n in (1, 2, 3)]
-    pages = [queries.load_due(page, today=today) for page in keys]
+    pages = [queries.load_due_diary_items(page, today=today) for page in keys]
     assert [len(page) for page in pages] == [20, 20, 5]
     rows = [row for page in pages for row in page]
     assert [row.on for row in rows] == sorted(row.on for row in rows)
@@ -65,5 +67,5 @@ def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
     with CaptureQueriesContext(connection) as seen:
         worker.get("/desk/diary/due/?page=2")
     assert sum("LIMIT 20 OFFSET 20" in query["sql"] for query in seen) == 1
-    assert queries.due_count(world.worker, today=date(3000, 1, 1)) == (45, 45)
-    assert queries.due_count(world.worker, today=today) == (45, 0)
+    assert queries.count_open_diary_items(world.worker, today=date(3000, 1, 1)) == (45, 45)
+    assert queries.count_open_diary_items(world.worker, today=today) == (45, 0)

@@ -12,8 +12,8 @@ from django.http import HttpResponse
 from django.test import Client
 
 from mulin.apps.diary.actions import entries
-from mulin.apps.diary.actions.entries import Note, Settled
-from mulin.apps.diary.actions.handover import hand_over, take_back
+from mulin.apps.diary.actions.entries import DiaryInput, Resolution
+from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_handover
 from mulin.apps.diary.models import DiaryEntry, DiaryHandOver
 from mulin.apps.diary.queries import book as diary_book
 from mulin.core.access.models import Look
@@ -25,7 +25,7 @@ from tests.world import NOON, World, later
 
 def wrote(by: Viewer, text: str, now: datetime = NOON, **more: object) -> DiaryEntry:
     kept = {"heard_at": now, "written_at": now, "door": "3-201"} | more
-    return entries.write(note=Note(text=text, **kept), by=by, now=now)  # type: ignore[arg-type]
+    return entries.save_diary_entry(note=DiaryInput(text=text, **kept), by=by, now=now)  # type: ignore[arg-type]
 
 
 def own(world: World) -> Client:
@@ -41,15 +41,15 @@ def words(response: HttpResponse) -> str:
 def written(world: World) -> DiaryEntry:
     """Two years of a diary; the entry of the later one."""
     wrote(world.worker, "去年的事", later(days=-300), community=world.gh)
-    pressed = Settled("watched", whom="物业", due_on=date(2026, 3, 5))
+    pressed = Resolution("watched", whom="物业", due_on=date(2026, 3, 5))
     entry = wrote(world.worker, "李志强说王桂芳家灯不亮", community=world.gh, settled=pressed)
     people = [str(world.wang.uuid), str(world.li.uuid)]
-    entries.tag(uuid=entry.uuid, people=people, household="", by=world.worker, now=NOON)
+    entries.tag_diary_entry(uuid=entry.uuid, people=people, household="", by=world.worker, now=NOON)
     return entry
 
 
 def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry) -> None:
-    entries.add(uuid=written.uuid, text="换了灯泡", by=world.worker, now=later(days=3))
+    entries.append_to_diary_entry(uuid=written.uuid, text="换了灯泡", by=world.worker, now=later(days=3))
     wrote(world.colleague, "同事自己的", community=world.gh)
     page = own(world)
     assert "/desk/diary/volume/2025/" in page.get("/desk/diary/").content.decode()
@@ -94,10 +94,10 @@ def test_nobody_else_gets_the_volume_or_the_copy(
 
 
 def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World, written: DiaryEntry) -> None:
-    hand_over(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
-    entries.add(uuid=written.uuid, text="后来补的", by=world.worker, now=later(minutes=2))
-    later_way = Settled("together", whom="后来的人")
-    entries.settle(uuid=written.uuid, settled=later_way, by=world.worker, now=later(minutes=2))
+    hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
+    entries.append_to_diary_entry(uuid=written.uuid, text="后来补的", by=world.worker, now=later(minutes=2))
+    later_way = Resolution("together", whom="后来的人")
+    entries.record_diary_resolution(uuid=written.uuid, settled=later_way, by=world.worker, now=later(minutes=2))
     wrote(world.worker, "后来写的", later(minutes=2), community=world.gh)
     other = signed_in("gh-colleague", "worker", world.gh)
     there = f"/desk/diary/of/{written.author.removeprefix('login:')}/"
@@ -110,22 +110,26 @@ def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World,
         assert "后来" not in page
     assert f"{there}volume/2026/" in other.get(there).content.decode()
     assert other.get(f"/desk/diary/about/{world.wang.uuid}/").status_code == 404
-    take_back(handover=DiaryHandOver.objects.get().uuid, by=world.worker, now=later(minutes=3))
+    revoke_diary_handover(handover=DiaryHandOver.objects.get().uuid, by=world.worker, now=later(minutes=3))
     assert other.get(f"{there}volume/2026/").status_code == 404
 
 
 def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(diary_book, "BOUND", 2)
+    monkeypatch.setattr(diary_book, "ENTRIES_PER_VOLUME", 2)
     for n in range(5):
         wrote(world.worker, f"第{n}件", later(minutes=n), community=world.gh)
-    assert [(book.year, book.part) for book in diary_book.books(world.worker)] == [(2026, 1), (2026, 2), (2026, 3)]
+    assert [(book.year, book.part) for book in diary_book.list_diary_volumes(world.worker)] == [
+        (2026, 1),
+        (2026, 2),
+        (2026, 3),
+    ]
     page = own(world)
     bound = [words(page.get(f"/desk/diary/volume/2026/{part}/")) for part in (1, 2, 3)]
     assert [[n for n in range(5) if f"第{n}件" in text] for text in bound] == [[0, 1], [2, 3], [4]]
 
 
 def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: World, written: DiaryEntry) -> None:
-    entries.add(uuid=written.uuid, text="李志强来问过", by=world.worker, now=later(days=3))
+    entries.append_to_diary_entry(uuid=written.uuid, text="李志强来问过", by=world.worker, now=later(days=3))
     kept_back = wrote(world.worker, "王桂芳的家事", later(minutes=1), community=world.gh)
     page, there = own(world), f"/desk/diary/about/{world.wang.uuid}/"
     assert there in page.get(f"/desk/diary/{written.uuid}/").content.decode()

@@ -27,8 +27,10 @@ from tests.access.town import HOUR, NOW, TODAY
         after the handover      worker
         any other               NOBODY
     """,
-    handed_at=lambda viewer, entry: entries.handed_at(viewer, entry.author),
-    due=lambda viewer: [due.entry for due in entries.load_due(entries.list_open(viewer), today=TODAY)],
+    handed_at=lambda viewer, entry: entries.get_handover_time(viewer, entry.author),
+    due=lambda viewer: [
+        due.entry for due in entries.load_due_diary_items(entries.select_open_diary_items(viewer), today=TODAY)
+    ],
 )
 def test_entry(town):
     worker, handed = town.ref("worker"), NOW - 2 * HOUR

@@ -9,7 +9,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.diary.models import DiaryEntry, DiaryRecording
-from mulin.apps.diary.personal_data import strike
+from mulin.apps.diary.personal_data import redact_person_from_entry
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from tests.apps.diary.test_note import NOTE, SEND, note
@@ -31,7 +31,7 @@ def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
     answer = worker.get(url, headers={"Range": "bytes=0-1"})
     assert (answer.status_code, answer["Content-Type"]) == (206, kept_as)
     assert signed_in("gh-colleague", "secretary", world.gh).get(url).status_code == 404
-    strike(DiaryEntry.objects.get(), world.wang)
+    redact_person_from_entry(DiaryEntry.objects.get(), world.wang)
     assert worker.get(url).status_code == 404
 
 
@@ -41,7 +41,7 @@ def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -
         assert worker.post(SEND, aloud(world, wav(), keep_as="report", uuid=name)).status_code == 200
     voice = Voice.objects.get()
     assert (voice.only_aloud, voice.thread.attachments.count(), DiaryRecording.objects.count()) == (True, 1, 1)
-    intake.withdraw(number=voice.thread.number, by=world.worker, now=timezone.now(), forget=True)
+    intake.withdraw_voice(number=voice.thread.number, by=world.worker, now=timezone.now(), forget=True)
     assert not DiaryRecording.objects.exists()
 
 

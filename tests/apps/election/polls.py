@@ -10,7 +10,7 @@ from PIL import Image
 
 from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
 from mulin.apps.election.models import Seat
-from mulin.apps.election.queries.file import read
+from mulin.apps.election.queries.file import get_election_file_or_404
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
@@ -62,7 +62,7 @@ class Poll:
 
     @property
     def file(self):
-        return read(self.number, ANONYMOUS)
+        return get_election_file_or_404(self.number, ANONYMOUS)
 
     @property
     def state(self):
@@ -74,7 +74,9 @@ class Poll:
         return [file.name(key) for keys in file.state.seated.values() for key in keys]
 
     def hang(self, kind, days_ago=0, **more):
-        opening.hang(kind=kind, on=self.today - timedelta(days=days_ago), where="公告栏", **more, **self.how)
+        opening.post_election_notices(
+            kind=kind, on=self.today - timedelta(days=days_ago), where="公告栏", **more, **self.how
+        )
         return self
 
     def representatives(self, listed=41, came=41):
@@ -89,13 +91,13 @@ class Poll:
             add_person(name=f"选民{n:02}", place=self.row.place, birth_year=1960, by=SYSTEM, now=self.now)
             for n in range(many)
         ]
-        voters.enrol(people=self.people, ground=ground, **self.how)
+        voters.register_voters(people=self.people, ground=ground, **self.how)
         self.lines = list(self.row.voters.order_by("pk").values_list("uuid", flat=True))
         return self if hung is None else self.hang("list", hung)
 
     def nominate(self, who, post="member", **more):
         facts = {"woman": who in WOMEN, "proposer": "party", "checker": "选举委员会"} | more
-        candidates.nominate(who=who, posts=post.split(), **facts, **self.how)
+        candidates.nominate_candidate(who=who, posts=post.split(), **facts, **self.how)
         return self
 
     def seven(self, **more):
@@ -104,42 +106,44 @@ class Poll:
         return self
 
     def print(self, printed=45):
-        boxes.print_ballots(printed=printed, **self.how)
+        boxes.record_ballots_printed(printed=printed, **self.how)
         return self
 
     def open(self, issued, returned=None, **more):
         left = self.state.running.printed - issued
-        boxes.open_box(
+        boxes.record_box_opened(
             issued=issued, spoiled=0, left=left, returned=issued if returned is None else returned, **more, **self.how
         )
         return self
 
     def table(self, crew=CREW, **more):
-        counting.seat_table(**dict(zip(Seat.Role.values, crew, strict=True)), declared=True, **more, **self.how)
+        counting.create_counting_table(
+            **dict(zip(Seat.Role.values, crew, strict=True)), declared=True, **more, **self.how
+        )
         self.seats = {one.role: one for one in self.row.tables.last().seats.all()}
         return self
 
     def type(self, role, papers, first=1):
         readings = dict(enumerate(map(reading, papers), first))
-        counting.type_sheets(seat=self.seats[role], readings=readings, now=self.now)
+        counting.record_typed_ballots(seat=self.seats[role], readings=readings, now=self.now)
         return self
 
     def count(self, papers, crew=CREW):
         self.table(crew).type("first", papers).type("second", papers)
-        counting.close_table(seat=self.seats["scrutineer"], now=self.now)
+        counting.close_counting_table(seat=self.seats["scrutineer"], now=self.now)
         return self
 
     def add_up(self, sums, crew=CREW):
         self.table(crew, on_paper=True)
         for role in counting.TYPISTS:
-            counting.enter_sums(seat=self.seats[role], sums=sums, now=self.now)
+            counting.enter_paper_totals(seat=self.seats[role], sums=sums, now=self.now)
         return self
 
     def vote(self, papers, **known):
         self.print().open(len(papers)).count(papers)
-        results.announce(**known, **self.how)
+        results.announce_vote_result(**known, **self.how)
         return self
 
     def conclude(self, **more):
-        results.begin_offices(where="公告栏", **more, **self.how)
+        results.install_elected_officers(where="公告栏", **more, **self.how)
         return self

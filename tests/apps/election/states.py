@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from mulin.apps.election.rules import ballots, fold, preparing, voting
-from mulin.apps.election.rules.state import Pile, State
+from mulin.apps.election.rules.state import ElectionState, Pile
 from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
@@ -28,22 +28,24 @@ def refused(why: str):
     return pytest.raises(Refusal, match=why)
 
 
-def step(state: State, verb: str, today: str = DAY, **fact) -> State:
-    return fold.step(state, EntryData(verb, "system", "", moment(today), fact))
+def step(state: ElectionState, verb: str, today: str = DAY, **fact) -> ElectionState:
+    return fold.apply_election_entry(state, EntryData(verb, "system", "", moment(today), fact))
 
 
-def opened(code="villagers", members=2, deputies=0, **figures) -> State:
+def opened(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
     rules = replace(SHIPPED[code], **figures)
     seats = {"head": 1, "deputy": deputies, "member": members}
-    return preparing.opened({"rules": rules.facts(), "seats": seats, "starts_at": str(moment(DAY)), "room": "礼堂"})
+    return preparing.build_initial_election_state(
+        {"rules": rules.facts(), "seats": seats, "starts_at": str(moment(DAY)), "room": "礼堂"}
+    )
 
 
-def hang(state: State, kind: str, on: str = DAY, today: str = DAY, **more) -> State:
+def hang(state: ElectionState, kind: str, on: str = DAY, today: str = DAY, **more) -> ElectionState:
     listed = {"listed": LISTED} if kind == "list" else {}
     return step(state, "notice_hung", today, kind=kind, on=on, where="公告栏", photo="", **listed | more)
 
 
-def nominate(state: State, keys, posts="member", *, checked=True, **more) -> State:
+def nominate(state: ElectionState, keys, posts="member", *, checked=True, **more) -> ElectionState:
     """One candidate for each key; the women are W and X."""
     for key in keys:
         fact = {"woman": key in "WX", "kin": [], "proposer": "party", "proposers": 0, "digest": key} | more
@@ -53,40 +55,42 @@ def nominate(state: State, keys, posts="member", *, checked=True, **more) -> Sta
     return state
 
 
-def withdraw(state: State, keys) -> State:
+def withdraw(state: ElectionState, keys) -> ElectionState:
     for key in keys:
         state = step(state, "candidate_withdrew", key=key, reason="本人退出")
     return state
 
 
-def ready(code="villagers", heads="AB", others="WCD", **more) -> State:
+def ready(code="villagers", heads="AB", others="WCD", **more) -> ElectionState:
     """The list hung in time and there is one station. A and B stand for head, and W, C and D for two members."""
     state = step(hang(opened(code, **more), "list", "2026-11-30"), "box_added", box=1, mobile=False)
     return nominate(nominate(state, heads, "head"), others)
 
 
-def printed(state: State, many: int = 25) -> State:
-    names = {post.key: list(post.names) for post in ballots.next_ballot(state).posts}
+def printed(state: ElectionState, many: int = 25) -> ElectionState:
+    names = {post.key: list(post.names) for post in ballots.build_next_ballot(state).posts}
     return step(state, "ballots_printed", names=names, printed=many, listed=LISTED)
 
 
-def seal(state: State, box: int = 1, keepers: int = 3, number: str = "") -> State:
+def seal(state: ElectionState, box: int = 1, keepers: int = 3, number: str = "") -> ElectionState:
     return step(state, "box_handed", box=box, seal=number or f"S{box}", keepers=keepers, digest=f"D{box}")
 
 
-def open_box(state: State, papers, box: int = 1, today: str = DAY, **more) -> State:
+def open_box(state: ElectionState, papers, box: int = 1, today: str = DAY, **more) -> ElectionState:
     """`papers` are those issued, spoiled, left and returned."""
     fact = {"seal": f"S{box}", "due": LISTED, "present": None} | more
     return step(state, "box_opened", today, box=box, papers=list(papers), **fact)
 
 
-def counting(state: State, issued: int, returned: int | None = None, present: int | None = None) -> State:
+def counting(
+    state: ElectionState, issued: int, returned: int | None = None, present: int | None = None
+) -> ElectionState:
     """From printing the ballots to the beginning of the count, or to a void vote."""
     papers = (issued, 0, 40 - issued, issued if returned is None else returned)
     return step(open_box(seal(printed(state, 40)), papers), "count_begun", due=LISTED, present=present)
 
 
-def tables(state: State, *sizes: int | None) -> State:
+def tables(state: ElectionState, *sizes: int | None) -> ElectionState:
     """One more table for each size; None leaves it open."""
     for order, papers in enumerate(sizes, len(state.running.tables) + 1):
         state = step(state, "table_seated", table=order)
@@ -95,29 +99,29 @@ def tables(state: State, *sizes: int | None) -> State:
     return state
 
 
-def pile(state: State, papers, numbers=(1,)) -> dict:
+def pile(state: ElectionState, papers, numbers=(1,)) -> dict:
     readings = [tally.Reading(one) if isinstance(one, str) else one for one in papers]
-    return voting.pile_facts(Pile(numbers, tally.count(state.running.ballot, state.rules.counting, readings)))
+    return voting.serialize_pile(Pile(numbers, tally.count(state.running.ballot, state.rules.counting, readings)))
 
 
-def announce(state: State, papers, written=()) -> State:
+def announce(state: ElectionState, papers, written=()) -> ElectionState:
     state = tables(state, len(papers))
     return step(state, "result_announced", piles=[pile(state, papers)], written=list(written))
 
 
-def voted(state: State, papers, written=()) -> State:
+def voted(state: ElectionState, papers, written=()) -> ElectionState:
     return announce(counting(state, len(papers)), papers, written)
 
 
-def elected(**more) -> State:
+def elected(**more) -> ElectionState:
     """A, W and C have all three seats."""
     return voted(ready(**more), ["o-oo-"] * 12)
 
 
-def one_seat_open(**more) -> State:
+def one_seat_open(**more) -> ElectionState:
     """A and W are elected; C has 6 of 12 votes and D has 5."""
     return voted(ready(**more), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
 
 
-def in_office(state: State, today: str = DAY, *, vacant: bool = False) -> State:
+def in_office(state: ElectionState, today: str = DAY, *, vacant: bool = False) -> ElectionState:
     return step(hang(state, "result"), "offices_begun", today, vacant=vacant)

@@ -54,7 +54,7 @@ def three(world):
 )
 def test_a_voter_is_eighteen_and_lives_here_on_election_day(born, asked, left_on, why):
     person = Person(name="某人", birth_year=born, left_on=left_on and iso(left_on))
-    said = voters.against_age(person, iso(DAY), of_age=asked)
+    said = voters.describe_voter_ineligibility(person, iso(DAY), of_age=asked)
     assert why in said
     assert bool(said) == bool(why)
 
@@ -70,7 +70,7 @@ def test_a_voter_is_eighteen_and_lives_here_on_election_day(born, asked, left_on
     ],
 )
 def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
-    assert results.term_ends(iso(first), years) == iso(last)
+    assert results.compute_last_day_in_office(iso(first), years) == iso(last)
 
 
 def test_age_is_that_of_election_day_for_voters_and_candidates(world):
@@ -80,9 +80,9 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     }
     for name, day in (("王桂芳", "2027-01-19"), ("李志强", "2027-01-20")):
         Person.objects.filter(name=name).update(left_on=iso(day))
-    offered = {one.name for one in register.unregistered(poll.file, world.gh, world.clerk)}
+    offered = {one.name for one in register.list_unregistered_residents(poll.file, world.gh, world.clerk)}
     assert offered == {"生于2008", "生于2009", "李志强"}
-    assert voters.enrol(people=[born[2008]], ground="hukou", **poll.how) == []
+    assert voters.register_voters(people=[born[2008]], ground="hukou", **poll.how) == []
     for year, asked, why in ((2009, False, "今年才满 18 周岁"), (2010, True, "还不满 18 周岁")):
         with refused(why):
             poll.nominate(born[year], of_age=asked)
@@ -93,8 +93,8 @@ def test_election_day_lies_within_a_year_of_today(world):
     poll = Poll(world.committee, "residents")
     for accepted, too in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
         with refused("前后一年以内"):
-            opening.move(starts_at=moment(too), room="礼堂", **poll.how)
-        opening.move(starts_at=moment(accepted), room="礼堂", **poll.how)
+            opening.reschedule_election(starts_at=moment(too), room="礼堂", **poll.how)
+        opening.reschedule_election(starts_at=moment(accepted), room="礼堂", **poll.how)
         assert poll.state.day == iso(accepted)
 
 
@@ -102,11 +102,11 @@ def test_election_day_lies_within_a_year_of_today(world):
 def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same_round, next_round):
     first = Poll(world.committee, "residents", days=here).register(1, hung=None)
     other = Poll(Group.objects.get(key="YX:committee"), "residents")
-    opening.move(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
+    opening.reschedule_election(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
     with refused("只能登记一处"):
-        voters.enrol(people=first.people, ground="resident", **other.how)
-    opening.move(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
-    assert voters.enrol(people=first.people, ground="resident", **other.how) == []
+        voters.register_voters(people=first.people, ground="resident", **other.how)
+    opening.reschedule_election(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
+    assert voters.register_voters(people=first.people, ground="resident", **other.how) == []
 
 
 def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
@@ -123,14 +123,14 @@ def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
 
 
 def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world):
-    voters.enrol(people=[world.wang, world.li], ground="hukou", **town.how)
+    voters.register_voters(people=[world.wang, world.li], ground="hukou", **town.how)
     for giver, holder in ((1, 0), (2, 0), (4, 3), (5, 3)):
-        voters.give_proxy(voter=town.lines[giver], holder=town.lines[holder], on=iso("2026-12-19"), **town.how)
+        voters.record_proxy(voter=town.lines[giver], holder=town.lines[holder], on=iso("2026-12-19"), **town.how)
     assert (town.state.listed, town.state.proxies) == (14, 4)
     for act, line, expected in (
-        (voters.strike, 0, (13, 2)),
-        (voters.strike, 4, (12, 1)),
-        (voters.take_back_proxy, 5, (12, 0)),
+        (voters.remove_voter, 0, (13, 2)),
+        (voters.remove_voter, 4, (12, 1)),
+        (voters.revoke_proxy, 5, (12, 0)),
     ):
         act(voter=town.lines[line], **town.how)
         assert (town.state.listed, town.state.proxies) == expected
@@ -140,7 +140,9 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
     poll = Poll(world.committee, "residents").nominate("丁一")
 
     def promise(*days):
-        candidates.describe(order=1, woman=False, pledges=[("装扶手", iso(day)) for day in days], **poll.how)
+        candidates.update_candidate_profile(
+            order=1, woman=False, pledges=[("装扶手", iso(day)) for day in days], **poll.how
+        )
 
     for day in (DAY, "2031-12-25"):
         with refused("任期以内"):
@@ -150,7 +152,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
 
 
 def test_a_ballot_is_printed_for_every_voter(town):
-    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     with refused("至少要印 12 张"):
         town.seven().print(11)
     assert town.print(12).state.running.printed == 12
@@ -169,17 +171,19 @@ def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world)
     (member,) = meetings.add_to_roll(lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **how)
     meetings.sign_in_attendee(listed=member.uuid, **how)
     assert poll.file.headcount == (9, 6)
-    boxes.begin_count(mixed=False, **poll.seven().print().open(6).how)
+    boxes.begin_ballot_count(mixed=False, **poll.seven().print().open(6).how)
     assert poll.state.votes[0].faults == ("too_few",)
     meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **how)
     assert poll.print().open(7).state.phase == "counting"
 
 
 def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(town):
-    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.seven().print()
     for hours in (5, 2):
-        boxes.hand_box(box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how)
+        boxes.record_box_custody(
+            box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how
+        )
 
     def correct(nth, hours):
         days = {f"box_handed_{nth}": town.now - timedelta(hours=hours)}
@@ -200,11 +204,11 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
 
 
 def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
-    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.seven().print()
 
     def hand(keepers="甲一、乙二", **after):
-        boxes.hand_box(box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how)
+        boxes.record_box_custody(box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how)
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
         with refused("至少两位"):
@@ -228,17 +232,17 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
     with refused("一共只收回 3 张票，没有第 4 张"):
         three.type("first", [ALL_WIN], 4)
     file = three.file
-    assert count.progress(file, file.state.running) == [
-        count.Progress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
+    assert count.list_table_progress(file, file.state.running) == [
+        count.TableProgress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
     ]
-    assert count.sums(file, file.state.running).papers == 1
+    assert count.compute_vote_totals(file, file.state.running).papers == 1
     with refused("第 2 张不是最后一张"):
-        counting.strike_last(seat=three.seats["scrutineer"], number=2, now=three.now)
+        counting.delete_last_typed_ballot(seat=three.seats["scrutineer"], number=2, now=three.now)
 
 
 def test_the_result_lists_the_elected_first_and_then_by_votes(three):
     three.vote(["-oo--oo", "-oo-o-o", "o----oo"])
-    head, members = count.reports(three.file)[0].posts
+    head, members = count.list_vote_reports(three.file)[0].posts
     assert [(row.name, row.line.yes, row.elected) for row in head.rows] == [("王二", 2, True), ("丁一", 1, False)]
     assert [(row.name, row.line.yes) for row in members.rows] == [
         ("黄七", 3),
@@ -250,9 +254,9 @@ def test_the_result_lists_the_elected_first_and_then_by_votes(three):
 
 
 def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
-    boxes.void(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
+    boxes.void_running_vote(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
     three.print().open(3).count([ALL_WIN] * 3)
-    results.announce(**three.how)
+    results.announce_vote_result(**three.how)
     assert [line.yes for line in three.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]
 
 
@@ -268,18 +272,18 @@ def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_t
         )
         for name, last in (("没有期限", None), ("当天到期", iso("2026-12-23")), ("早已到期", iso("2026-12-01")))
     ]
-    candidates.describe(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **three.how)
+    candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **three.how)
     three.vote([ALL_WIN] * 3).how["now"] = moment("2026-12-23")
     three.conclude()
     for office in old:
         office.refresh_from_db()
     assert [str(office.ends_on) for office in old] == ["2026-12-22", "2026-12-22", "2026-12-01"]
     days = {"2026-12-22": 0, "2026-12-23": 5, "2031-12-22": 5, "2031-12-23": 0}
-    assert {day: len(public.holders(world.gh.path, iso(day))) for day in days} == days
+    assert {day: len(public.list_elected_officers(world.gh.path, iso(day))) for day in days} == days
     assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise is not overdue at birth
 
 
 def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_last(world):
     poll, second = Poll(world.committee, "residents"), timedelta(seconds=1)
     spans = ((poll.now, poll.now + second), (poll.now - second, poll.now), (poll.now + second, poll.now + 2 * second))
-    assert [public.days(first, last, world.gh.path).count() for first, last in spans] == [1, 0, 0]
+    assert [public.list_elections_between(first, last, world.gh.path).count() for first, last in spans] == [1, 0, 0]

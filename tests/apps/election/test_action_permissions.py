@@ -23,24 +23,24 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
 @who_may(
     {
         opening.open_election: "election.run",
-        opening.move: RUNNER,
-        opening.hang: RUNNER,
-        opening.cancel: RUNNER,
-        voters.enrol: RUNNER,
-        voters.strike: RUNNER,
-        voters.give_proxy: RUNNER,
-        voters.take_back_proxy: RUNNER,
-        voters.bring_box: RUNNER,
-        voters.object_to_list: "election.run or voter but not candidate or candidate's family",
-        voters.rule_on: RUNNER,
-        boxes.add_box: RUNNER,
-        boxes.remove_box: RUNNER,
-        candidates.nominate: RUNNER,
-        candidates.nominate_several: RUNNER,
-        candidates.approve: RUNNER,
-        candidates.describe: RUNNER,
-        candidates.check: RUNNER,
-        candidates.withdraw: RUNNER,
+        opening.reschedule_election: RUNNER,
+        opening.post_election_notices: RUNNER,
+        opening.cancel_election: RUNNER,
+        voters.register_voters: RUNNER,
+        voters.remove_voter: RUNNER,
+        voters.record_proxy: RUNNER,
+        voters.revoke_proxy: RUNNER,
+        voters.assign_mobile_box: RUNNER,
+        voters.object_to_voter_list: "election.run or voter but not candidate or candidate's family",
+        voters.rule_on_list_objection: RUNNER,
+        boxes.add_ballot_box: RUNNER,
+        boxes.remove_ballot_box: RUNNER,
+        candidates.nominate_candidate: RUNNER,
+        candidates.nominate_several_candidates: RUNNER,
+        candidates.confirm_several_candidates: RUNNER,
+        candidates.update_candidate_profile: RUNNER,
+        candidates.confirm_candidate_eligible: RUNNER,
+        candidates.withdraw_candidate: RUNNER,
     }
 )
 def test_preparing_an_election(s: Scene) -> None:
@@ -48,27 +48,31 @@ def test_preparing_an_election(s: Scene) -> None:
     nominate_a_resident(s, poll)
     s.party("voter", poll.people[0])
     do, (first, second, third) = partial(s.do, number=poll.number, by=s.secretary), poll.lines
-    do(opening.move, starts_at=s.now + timedelta(days=30), room="礼堂")
-    do(voters.enrol, people=[s.world.li], ground="hukou")
-    do(voters.strike, voter=third)
-    do(opening.hang, kind="list", on=s.today, where="公告栏")
-    do(voters.object_to_list, person=poll.people[0], text="漏了我老伴")
-    do(voters.rule_on, order=1, upheld=True, text="补上")
-    do(voters.give_proxy, voter=first, holder=second, on=s.today)
-    do(voters.take_back_proxy, voter=first)
-    do(boxes.add_box, name="流动票箱", mobile=True)
-    do(voters.bring_box, voter=first, box=1)
-    do(boxes.remove_box, box=1)
-    do(candidates.nominate, who="丁一", posts=["member"], woman=False, proposer="party")
-    do(candidates.describe, order=2, woman=False, speech="多走动")
-    do(candidates.check, order=2, checker="选举委员会")
-    do(candidates.withdraw, order=2, reason="本人不愿意")
-    do(candidates.nominate_several, nominees=[candidates.Nominee("王二", "member", woman=False)], proposer="party")
-    do(candidates.approve, orders=[3], checker="选举委员会")
+    do(opening.reschedule_election, starts_at=s.now + timedelta(days=30), room="礼堂")
+    do(voters.register_voters, people=[s.world.li], ground="hukou")
+    do(voters.remove_voter, voter=third)
+    do(opening.post_election_notices, kind="list", on=s.today, where="公告栏")
+    do(voters.object_to_voter_list, person=poll.people[0], text="漏了我老伴")
+    do(voters.rule_on_list_objection, order=1, upheld=True, text="补上")
+    do(voters.record_proxy, voter=first, holder=second, on=s.today)
+    do(voters.revoke_proxy, voter=first)
+    do(boxes.add_ballot_box, name="流动票箱", mobile=True)
+    do(voters.assign_mobile_box, voter=first, box=1)
+    do(boxes.remove_ballot_box, box=1)
+    do(candidates.nominate_candidate, who="丁一", posts=["member"], woman=False, proposer="party")
+    do(candidates.update_candidate_profile, order=2, woman=False, speech="多走动")
+    do(candidates.confirm_candidate_eligible, order=2, checker="选举委员会")
+    do(candidates.withdraw_candidate, order=2, reason="本人不愿意")
+    do(
+        candidates.nominate_several_candidates,
+        nominees=[candidates.Nominee("王二", "member", woman=False)],
+        proposer="party",
+    )
+    do(candidates.confirm_several_candidates, orders=[3], checker="选举委员会")
     nominee = s.person("想参选的书记")
     s.party("nominee", nominee)
     do(
-        candidates.nominate,
+        candidates.nominate_candidate,
         who=nominee,
         posts=["member"],
         woman=False,
@@ -76,27 +80,27 @@ def test_preparing_an_election(s: Scene) -> None:
         allowed=f"{RUNNER} or nominee",
     )
     s.dismiss("nominee")
-    do(opening.cancel, reason="改期")
+    do(opening.cancel_election, reason="改期")
     again = {"code": "residents", "starts_at": s.now, "room": "礼堂", "deputies": 0, "members": 4}
     s.do(opening.open_election, group=s.world.committee, **again, by=s.secretary)
 
 
 @who_may(
     {
-        boxes.print_ballots: RUNNER,
-        boxes.void: RUNNER,
-        boxes.hand_box: RUNNER,
-        boxes.open_box: RUNNER,
-        boxes.begin_count: RUNNER,
-        counting.seat_table: RUNNER,
-        counting.relieve: RUNNER,
-        results.announce: RUNNER,
-        results.begin_offices: RUNNER,
-        results.hand_over: "election.run",
+        boxes.record_ballots_printed: RUNNER,
+        boxes.void_running_vote: RUNNER,
+        boxes.record_box_custody: RUNNER,
+        boxes.record_box_opened: RUNNER,
+        boxes.begin_ballot_count: RUNNER,
+        counting.create_counting_table: RUNNER,
+        counting.replace_table_member: RUNNER,
+        results.announce_vote_result: RUNNER,
+        results.install_elected_officers: RUNNER,
+        results.record_handover: "election.run",
         contesting.object_to_result: RUNNER,
-        contesting.answer_objection: RUNNER,
+        contesting.rule_on_result_objection: RUNNER,
         contesting.order_recount: RUNNER,
-        contesting.annul: "election.run and election.oversee but not candidate or candidate's family",
+        contesting.annul_election: "election.run and election.oversee but not candidate or candidate's family",
     }
 )
 def test_voting_and_counting(s: Scene) -> None:
@@ -105,25 +109,25 @@ def test_voting_and_counting(s: Scene) -> None:
     poll.nominate("王二", "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         poll.nominate(name)
-    boxes.add_box(name="一号票箱", mobile=False, **poll.how)
+    boxes.add_ballot_box(name="一号票箱", mobile=False, **poll.how)
     do = partial(s.do, number=poll.number, by=s.secretary)
-    do(boxes.print_ballots, printed=3)
-    do(boxes.void, reason="印错了")
+    do(boxes.record_ballots_printed, printed=3)
+    do(boxes.void_running_vote, reason="印错了")
     poll.print(3)
-    do(boxes.hand_box, box=1, seal="A1", keepers="老周、老严")
-    do(boxes.open_box, issued=3, spoiled=0, left=0, returned=3, seal="A1")
-    do(boxes.begin_count, mixed=True)
-    do(counting.seat_table, **dict(zip(Seat.Role.values, CREW, strict=True)), declared=True)
+    do(boxes.record_box_custody, box=1, seal="A1", keepers="老周、老严")
+    do(boxes.record_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
+    do(boxes.begin_ballot_count, mixed=True)
+    do(counting.create_counting_table, **dict(zip(Seat.Role.values, CREW, strict=True)), declared=True)
     poll.seats = {seat.role: seat for seat in Seat.objects.all()}
-    do(counting.relieve, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
+    do(counting.replace_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
     papers = ["-ooooo-"] * 3
     poll.type("first", papers).type("second", papers)
-    counting.close_table(seat=poll.seats["scrutineer"], now=s.now)
-    do(results.announce)
+    counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
+    do(results.announce_vote_result)
     do(contesting.object_to_result, person=None, text="念错了一张")
     do(contesting.order_recount, vote=2, reason="有人说念错了")
-    results.announce(**poll.count(papers).how)
-    do(contesting.answer_objection, order=1, upheld=False, reason="重计的票数一样")
-    do(results.begin_offices, where="公告栏")
-    do(results.hand_over, on=s.today)
-    do(contesting.annul, reason="查实贿选", by=s.world.clerk)
+    results.announce_vote_result(**poll.count(papers).how)
+    do(contesting.rule_on_result_objection, order=1, upheld=False, reason="重计的票数一样")
+    do(results.install_elected_officers, where="公告栏")
+    do(results.record_handover, on=s.today)
+    do(contesting.annul_election, reason="查实贿选", by=s.world.clerk)

@@ -36,8 +36,8 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     assert ring(world.li, poll.now) == ["桂花新村居委会换届选举：议事厅停用了。请先别去，社区定好地方再通知您。"]
     later = poll.now + timedelta(days=37)
     with pytest.raises(Refusal, match="议事厅那一天不能用"):
-        opening.move(starts_at=later, room="议事厅", **poll.how)
-    opening.move(starts_at=later, room="食堂", **poll.how)
+        opening.reschedule_election(starts_at=later, room="议事厅", **poll.how)
+    opening.reschedule_election(starts_at=later, room="食堂", **poll.how)
     assert tasks() == []
     assert [text[-3:] for text in ring(world.li, poll.now)] == ["食堂。"]
 
@@ -46,7 +46,7 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
     world, hall = build(), room("议事厅", None)
     poll = Poll(world.committee, "residents", days=30)
     for note in ("", "1970 年生"):
-        candidates.nominate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
+        candidates.nominate_candidate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
 
     def read_endings() -> list[tuple[str, str]]:
         found = [(name, words[-6:]) for name, words in read_call_list(world.worker, poll.now)]
@@ -57,5 +57,5 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
     watching.check_arrangements(now=poll.now)
     assert read_endings() == [("马兰", "方再通知您。"), ("马兰（1970 年生）", "方再通知您。")]
-    opening.move(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
+    opening.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
     assert read_endings() == [("马兰", "社区大食堂。"), ("马兰（1970 年生）", "社区大食堂。")]

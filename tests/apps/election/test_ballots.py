@@ -21,11 +21,11 @@ from tests.apps.election.states import (
 
 
 def next_ballot(state):
-    return {post.key: (post.seats, "".join(post.names)) for post in ballots.next_ballot(state).posts}
+    return {post.key: (post.seats, "".join(post.names)) for post in ballots.build_next_ballot(state).posts}
 
 
 def too_few(state):
-    return list(ballots.too_few(state, ballots.next_ballot(state)))
+    return list(ballots.describe_candidate_shortages(state, ballots.build_next_ballot(state)))
 
 
 def ranked(state=None, **more):
@@ -46,7 +46,7 @@ def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
 def test_a_further_vote_has_one_more_than_seats_and_fills_up_with_the_next_best(gone, names):
     state = withdraw(ranked(), gone)
     assert next_ballot(state) == {"head": (0, ""), "member": (1, names)}
-    assert ballots.next_ballot(state).vote == 2
+    assert ballots.build_next_ballot(state).vote == 2
 
 
 def test_those_who_fill_up_with_equal_votes_all_stand():
@@ -99,7 +99,7 @@ def test_a_seat_that_is_declined_is_voted_on_again():
 
 def test_the_third_ballot_follows_from_the_second():
     state = voted(nominate(ranked(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
-    assert (next_ballot(state)["member"], ballots.next_ballot(state).vote) == ((1, "DG"), 3)
+    assert (next_ballot(state)["member"], ballots.build_next_ballot(state).vote) == ((1, "DG"), 3)
 
 
 def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
@@ -147,7 +147,7 @@ def test_the_fifth_more_is_asked_of_a_branchs_first_vote_only():
 
 
 def against(state):
-    return "".join(ballots.against_candidates(state))
+    return "".join(ballots.list_candidate_obstacles(state))
 
 
 def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
@@ -212,5 +212,5 @@ def objections(many, ruled=0):
     ],
 )
 def test_what_speaks_against_the_list(make, listed, why):
-    found = list(ballots.against_list(make(), listed))
+    found = list(ballots.list_voter_list_obstacles(make(), listed))
     assert [why in one for one in found] == [True] if why else not found

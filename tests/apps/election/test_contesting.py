@@ -9,7 +9,7 @@ from django.test import Client
 
 from mulin.apps.election.actions import boxes, contesting, results
 from mulin.apps.election.paper import notices
-from mulin.apps.election.paper.frame import Frame
+from mulin.apps.election.paper.frame import ElectionLetterhead
 from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
@@ -48,13 +48,15 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     secretary.post(record, {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
     assert hall.elected == []
     assert "要由街道（乡镇）认定" in secretary.post(record, {"do": "void", "reason": "不数了"}).text
-    results.announce(**hall.count(WANG_WINS).how)
+    results.announce_vote_result(**hall.count(WANG_WINS).how)
     secretary.post(answer, upheld)
     hall.conclude()
 
     assert holders(world, hall.today)[0] == "主任 王二"
     page = Client().get(f"/elections/{hall.number}/").text
-    sheet = repr(notices.result(Frame(hall.file, "https://example.org/", "", hall.today, "")))
+    sheet = repr(
+        notices.build_election_result_notice(ElectionLetterhead(hall.file, "https://example.org/", "", hall.today, ""))
+    )
     for words in (
         "选举委员会决定重新计票",
         "唱票可能有误",
@@ -92,7 +94,7 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
         audience, "notify_recipients", lambda people, *, text, **_how: told.extend([text] * len(people))
     )
     hall.how["now"] = hall.now = hall.now + timedelta(days=days)
-    contesting.annul(reason="查实贿选", **hall.how)
+    contesting.annul_election(reason="查实贿选", **hall.how)
 
     day = hall.today + timedelta(days=days)
     old.refresh_from_db()
@@ -109,7 +111,7 @@ def test_a_result_that_a_later_election_followed_stays(hall, world):
     hall.seven().vote(DING_WINS).conclude()
     Poll(world.committee, "residents")
     with pytest.raises(Refusal, match="后来又办了选举"):
-        contesting.annul(reason="查实贿选", **hall.how)
+        contesting.annul_election(reason="查实贿选", **hall.how)
     assert len(holders(world, hall.today)) == 5
 
 
@@ -117,7 +119,7 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
     hall.seven().vote(FOUR_WIN)
     with pytest.raises(Refusal, match="请先再选一次"):
         hall.conclude(vacant=True)
-    boxes.begin_count(mixed=True, **hall.print().open(12).how)
+    boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
     office = signed_in("office-1", "office", world.street)
     label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
     office.post(href, {"where": "公告栏", "vacant": "on"})

@@ -13,7 +13,7 @@ from django.utils import translation
 from mulin.apps.election.actions import boxes, candidates, counting, results, voters
 from mulin.apps.election.models import Sheet
 from mulin.apps.election.paper import notices, voting
-from mulin.apps.election.paper.frame import Frame
+from mulin.apps.election.paper.frame import ElectionLetterhead
 from mulin.apps.election.views.paper import PRIVATE, PUBLIC
 from mulin.core.access.models import Look
 from mulin.core.records import fragment_cache
@@ -27,7 +27,7 @@ from tests.staff_pages import read_rows
 
 def seated(poll, role, client=None):
     client = client or Client()
-    client.post("/count/", {"code": counting.code_of(poll.seats[role]).lower()})
+    client.post("/count/", {"code": counting.compute_seat_code(poll.seats[role]).lower()})
     return client, reverse("election:seat", args=[poll.seats[role].uuid])
 
 
@@ -47,19 +47,24 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     second, other_page = seated(hall, "second")
     second.post(other_page, marked(1, "o------", member="赵六。"))
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
-    boxes.void(reason="停电", **hall.how)
+    boxes.void_running_vote(reason="停电", **hall.how)
     assert first.post(page, marked(2, "o------")).status_code == 404
-    assert "已经结束了" in Client().post("/count/", {"code": counting.code_of(hall.seats["first"])}).content.decode()
+    assert (
+        "已经结束了"
+        in Client().post("/count/", {"code": counting.compute_seat_code(hall.seats["first"])}).content.decode()
+    )
 
 
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
     hall.seven().print().open(41).table()
-    code, tables = counting.code_of(hall.seats["first"]), reverse("election:tables", args=[hall.number])
+    code, tables = counting.compute_seat_code(hall.seats["first"]), reverse("election:tables", args=[hall.number])
     keeper = signed_in("office-1", "office", world.street)
     assert code in keeper.get(tables).text
     _keeper, page = seated(hall, "first", keeper)
     assert code not in keeper.get(tables).text
-    assert code not in repr(voting.seats(Frame(hall.file, "", "https://example.org/", hall.today, "")))
+    assert code not in repr(
+        voting.build_seat_code_sheets(ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, ""))
+    )
     typist = Client()
     assert "已经在另一台设备上入座" in typist.post("/count/", {"code": code}).text
     assert keeper.post(page, {"do": "free", "role": "first"}).status_code == 404
@@ -74,24 +79,30 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
     hall.seven()
     for order in range(1, 8):
         pledges = [("给七号楼装上扶手", hall.today + timedelta(days=90))]
-        candidates.describe(order=order, woman=order in {3, 7}, speech="件件有回音。", pledges=pledges, **hall.how)
-    frame = Frame(hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, "")
+        candidates.update_candidate_profile(
+            order=order, woman=order in {3, 7}, speech="件件有回音。", pledges=pledges, **hall.how
+        )
+    frame = ElectionLetterhead(
+        hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, ""
+    )
     assert {typeset.sheet(kind, make(frame)).pages for kind, make in PUBLIC.values()} == {1}
 
 
 @pytest.mark.once
 def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     for name in ("礼堂投票站", "东院流动票箱", "西院流动票箱", "北院流动票箱"):
-        boxes.add_box(name=name, mobile="流动" in name, **town.how)
+        boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
     town.seven().nominate("魏八")
     for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
         town.print(12)
         for box in range(1, 5):
-            boxes.hand_box(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
-            boxes.open_box(box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how)
-        boxes.begin_count(mixed=True, **town.how)
-        results.announce(**town.count(papers).how)
-    made = notices.result(Frame(town.file, "https://example.org/", "", town.today, ""))
+            boxes.record_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
+            boxes.record_box_opened(box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how)
+        boxes.begin_ballot_count(mixed=True, **town.how)
+        results.announce_vote_result(**town.count(papers).how)
+    made = notices.build_election_result_notice(
+        ElectionLetterhead(town.file, "https://example.org/", "", town.today, "")
+    )
     assert typeset.sheet("poster", made).pages == 1
 
 
@@ -121,7 +132,7 @@ def test_running_sums_stay_in_the_hall(hall, world):
 
 def test_the_published_sums_give_the_result_again(hall):
     hall.seven().print().open(41).count(FOUR_WIN[:25]).count(FOUR_WIN[25:], [f"{name}乙" for name in CREW])
-    results.announce(**hall.how)
+    results.announce_vote_result(**hall.how)
     published = Client().get(reverse("election:sums", args=[hall.number])).json()
     (vote,), votes = published["votes"], Counter()
     for line in (line for pile in vote["piles"] for line in pile["lines"]):
@@ -132,7 +143,7 @@ def test_the_published_sums_give_the_result_again(hall):
 
 def test_the_community_says_who_holds_which_office(hall):
     hall.seven()
-    candidates.describe(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
+    candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
     hall.vote(["o-oooo-"] * 41).conclude()
     page = Client().get(reverse("community", args=["GH"])).content.decode()
     assert all(words in page for words in ("丁一", "装扶手", f"任期到 {hall.state.begun_on.year + 5}"))
@@ -144,13 +155,13 @@ def counting_town(world):
     poll = Poll(world.committee, "residents").register(hung=21)
     poll.seven().nominate("𠮷安", note="东院")
     early = poll.state.find_first_posting_date("list")
-    voters.object_to_list(person=world.wang, text="漏了", on=early, **poll.how)
-    voters.rule_on(order=1, upheld=False, text="户籍不在这里", **poll.how)
-    voters.give_proxy(voter=poll.lines[0], holder=poll.lines[1], on=early, **poll.how)
-    boxes.add_box(name="礼堂", mobile=False, **poll.how)
+    voters.object_to_voter_list(person=world.wang, text="漏了", on=early, **poll.how)
+    voters.rule_on_list_objection(order=1, upheld=False, text="户籍不在这里", **poll.how)
+    voters.record_proxy(voter=poll.lines[0], holder=poll.lines[1], on=early, **poll.how)
+    boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     poll.hang("rulings").hang("proxies").print(14)
-    boxes.hand_box(box=1, seal="7", keepers="甲一、乙二", **poll.how)
-    boxes.begin_count(mixed=True, **poll.open(12, seal="7").how)
+    boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
+    boxes.begin_ballot_count(mixed=True, **poll.open(12, seal="7").how)
     return poll.table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
 
 
@@ -168,7 +179,7 @@ def test_no_page_sends_a_query_per_row(counting_town, world):
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town, language):
     with translation.override(language):
-        frame = Frame(
+        frame = ElectionLetterhead(
             counting_town.file, "https://example.org/e/", "https://example.org/count/", counting_town.today, ""
         )
         made = {name: repr(make(frame)) for name, (_kind, make) in (PUBLIC | PRIVATE).items()}
@@ -189,7 +200,9 @@ def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, worl
 
 @pytest.mark.once
 def test_ballots_differ_only_in_their_stubs(counting_town):
-    first, *_others, last = made = voting.ballots(Frame(counting_town.file, "", "", counting_town.today, ""), 1)
+    first, *_others, last = made = voting.build_election_ballots(
+        ElectionLetterhead(counting_town.file, "", "", counting_town.today, ""), 1
+    )
     assert [name for name, value in vars(first).items() if value != vars(last)[name]] == ["stub"]
     assert [name for name, _note in first.contests[1].names] == ["冯三", "𠮷安", "刘四", "李五", "陈六", "黄七"]
     sheet = typeset.sheet("election_ballot", made[:2])
@@ -199,8 +212,8 @@ def test_ballots_differ_only_in_their_stubs(counting_town):
 
 
 def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
-    voters.enrol(people=[world.wang], ground="hukou", **town.how)
-    (sheet,) = notices.voters(Frame(town.file, "", "", town.today, ""))
+    voters.register_voters(people=[world.wang], ground="hukou", **town.how)
+    (sheet,) = notices.build_posted_voter_list(ElectionLetterhead(town.file, "", "", town.today, ""))
     assert [sum(map(bool, row[1:])) for row in sheet.rows] == [6, 6, 1]
     assert sheet.number_head == "行"
     assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 位。")
@@ -214,13 +227,13 @@ def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatc
     assert [keep in one.get(public).text for one in clients] == [True, False]
     typist, page = seated(hall, "first")
     assert "已退出" not in typist.get(page).text
-    candidates.withdraw(order=8, reason="搬走了", **hall.how)
+    candidates.withdraw_candidate(order=8, reason="搬走了", **hall.how)
     assert all("已退出" in typist.get(address).text for address in (page, public))
 
 
 def test_the_register_names_door_ground_and_proxy(town, world):
-    voters.enrol(people=[world.wang, "不在册的人"], ground="resident", **town.how)
-    voters.give_proxy(
+    voters.register_voters(people=[world.wang, "不在册的人"], ground="resident", **town.how)
+    voters.record_proxy(
         voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
     )
     page = signed_in("office-1", "office", world.street).get(reverse("election:register", args=[town.number])).text

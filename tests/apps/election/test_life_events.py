@@ -16,7 +16,7 @@ def test_the_committee_has_a_task_until_it_has_withdrawn_her(db: None) -> None:
     poll = Poll(world.committee, days=30).nominate(world.li)
     record_departure(person=world.li, died=True, by=world.worker, now=poll.now)
     assert Vacancy.objects.get().title == f"{world.committee.name}换届选举 候选人"
-    candidates.withdraw(order=poll.row.candidates.get().order, reason="去世", **poll.how)
+    candidates.withdraw_candidate(order=poll.row.candidates.get().order, reason="去世", **poll.how)
     assert not Vacancy.objects.exists()
 
 

@@ -9,11 +9,11 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.election.actions import boxes, results
-from mulin.apps.election.forms.day import PrintForm
-from mulin.apps.election.forms.opening import AnnounceForm
+from mulin.apps.election.forms.day import PrintBallotsForm
+from mulin.apps.election.forms.opening import AnnounceResultForm
 from mulin.apps.election.forms.people import ProxyForm
 from mulin.apps.election.paper import notices, voting
-from mulin.apps.election.paper.frame import Frame
+from mulin.apps.election.paper.frame import ElectionLetterhead
 from mulin.core.gate import SYSTEM
 from mulin.engines.tally import Reading
 from tests.apps.election.polls import Poll
@@ -26,13 +26,13 @@ def _election_day(time_machine):
 
 
 def frame(poll):
-    return Frame(poll.file, "http://testserver/", "", iso(DAY), "")
+    return ElectionLetterhead(poll.file, "http://testserver/", "", iso(DAY), "")
 
 
 @pytest.mark.parametrize(("listed", "printed"), [(19, 21), (20, 23), (200, 212)])
 def test_two_spare_ballots_are_suggested_and_one_more_for_every_twenty_voters(listed, printed):
     file = SimpleNamespace(headcount=(listed, None), state=opened())
-    assert PrintForm(file=file, viewer=SYSTEM).initial["printed"] == printed
+    assert PrintBallotsForm(file=file, viewer=SYSTEM).initial["printed"] == printed
 
 
 def test_the_form_of_a_proxy_names_its_last_day():
@@ -41,27 +41,27 @@ def test_the_form_of_a_proxy_names_its_last_day():
 
 
 def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(town):
-    boxes.add_box(name="礼堂", mobile=False, **town.how)
+    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     sheets = frame(town.seven().print(201))
-    assert [[one.stub for one in voting.ballots(sheets, first)] for first in (0, 201, 202)] == [
+    assert [[one.stub for one in voting.build_election_ballots(sheets, first)] for first in (0, 201, 202)] == [
         [],
         ["存根 第 0201 号"],
         [],
     ]
-    assert len(voting.ballots(sheets, 1)) == 200
+    assert len(voting.build_election_ballots(sheets, 1)) == 200
 
 
 def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world):
     poll = Poll(world.committee, "residents", days=30).register(3, hung=None)
-    assert "共 3 位" in repr(notices.voters(frame(poll)))
-    assert "2026年12月25日以前" in repr(notices.voters(frame(poll)))
-    assert "2026年12月23日以前" in repr(notices.voters(frame(poll.hang("list", 2))))
+    assert "共 3 位" in repr(notices.build_posted_voter_list(frame(poll)))
+    assert "2026年12月25日以前" in repr(notices.build_posted_voter_list(frame(poll)))
+    assert "2026年12月23日以前" in repr(notices.build_posted_voter_list(frame(poll.hang("list", 2))))
 
 
 def test_the_published_figures_of_a_vote(world):
     poll = Poll(world.committee).representatives(9, 8).seven().print(12)
-    boxes.open_box(issued=8, spoiled=1, left=3, returned=7, **poll.how)
-    results.announce(**poll.count(["o-ooo--"] * 6 + ["void"]).how)
+    boxes.record_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
+    results.announce_vote_result(**poll.count(["o-ooo--"] * 6 + ["void"]).how)
     (vote,) = Client().get(reverse("election:sums", args=[poll.number])).json()["votes"]
     figures = {
         "entitled": 9,
@@ -74,7 +74,7 @@ def test_the_published_figures_of_a_vote(world):
         "needed": 4,
     }
     assert {name: vote[name] for name in figures} == figures
-    sheet = repr(notices.result(frame(poll)))
+    sheet = repr(notices.build_election_result_notice(frame(poll)))
     for words in (
         "有选举权的 9 位；印 12 张，发出 8 张，写坏 1 张，剩下 3 张；收回 7 张。",
         "整张无效 1 张",
@@ -87,4 +87,4 @@ def test_the_published_figures_of_a_vote(world):
 def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, returned, asked):
     papers = ["o-ooo--"] * (returned - 1) + [Reading("o-ooo--", (("member", "赵九"),))]
     poll = Poll(world.committee).representatives(11, 11).seven().print().open(returned).count(papers)
-    assert ("women" in AnnounceForm(file=poll.file, viewer=SYSTEM).fields) is asked
+    assert ("women" in AnnounceResultForm(file=poll.file, viewer=SYSTEM).fields) is asked

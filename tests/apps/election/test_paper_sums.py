@@ -118,7 +118,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 def test_sums_that_no_ballots_can_give_are_refused(hall, change, why):
     hall.seven().print().open(41).table(on_paper=True)
     with pytest.raises(Refusal, match=why):
-        counting.enter_sums(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
+        counting.enter_paper_totals(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
 
 
 def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall):
@@ -126,13 +126,13 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
     with pytest.raises(Refusal, match="只录合计"):
         hall.type("first", ["o------"])
     with pytest.raises(Refusal, match="一共计了 31 张，收回的是 41 张"):
-        results.announce(photos={1: make_photo()}, **hall.how)
+        results.announce_vote_result(photos={1: make_photo()}, **hall.how)
     hall.count(["o-ooo--"] * 10, ("唱二", "录二", "记二", "监二"))
     with pytest.raises(Refusal, match="计票单照片"):
-        results.announce(**hall.how)
-    results.announce(photos={1: make_photo()}, **hall.how)
+        results.announce_vote_result(**hall.how)
+    results.announce_vote_result(photos={1: make_photo()}, **hall.how)
     assert [line.yes for line in hall.state.votes[0].sums.lines] == [30, 10, 40, 30, 30, 10, 10]
-    assert "第 1 桌纸上画正字" in count.reports(hall.file)[0].method
+    assert "第 1 桌纸上画正字" in count.list_vote_reports(hall.file)[0].method
     assert list(checks.run_integrity_checks()) == []
     Sheet.objects.filter(number=0).update(agreed=SUMS.text)
     assert ["第 1 桌录的票被改动过" in one.what for one in checks.run_integrity_checks()] == [True]
@@ -141,9 +141,9 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 def test_a_reopened_table_takes_both_entries_anew(hall):
     hall.seven().print().open(41).add_up(SUMS)
     with pytest.raises(Refusal, match="已经计完了"):
-        counting.enter_sums(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
-    counting.reopen_table(seat=hall.seats["scrutineer"], now=hall.now)
-    counting.enter_sums(seat=hall.seats["first"], sums=SUMS, now=hall.now)
+        counting.enter_paper_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
+    counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
+    counting.enter_paper_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
     assert hall.state.running.tables == {1: None}
 
 
@@ -154,7 +154,7 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
     assert re.findall(r'name="joins" value="([^"]+)"', office.get(url).text) == ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]
     assert office.post(url, {"joins": ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]}).status_code == 422
     with pytest.raises(Refusal, match="读音相近"):
-        results.announce(joins=[("赵桂兰", "+赵桂芳")], **hall.how)
+        results.announce_vote_result(joins=[("赵桂兰", "+赵桂芳")], **hall.how)
     assert "另选的“赵贵方”算作赵桂芳" in office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True).text
     assert hall.elected == ["丁一", "冯三", "刘四", "李五", "赵桂芳"]
     assert list(checks.run_integrity_checks()) == []
@@ -163,13 +163,15 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
 def test_the_wall_draws_every_vote_on_one_scale(hall):
     vote = hall.seven().print().state.running
     for most, box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
-        sums = count.sums(hall.file, vote)
+        sums = count.compute_vote_totals(hall.file, vote)
         lines = [
             replace(line, yes=n, blank=most - n)
             for line, n in zip(sums.lines, (50, 51, most, 0, 1, 49, 99), strict=True)
         ]
         rows = [
-            row for post in count.posts(hall.file, vote, replace(sums, papers=most, lines=lines)) for row in post.rows
+            row
+            for post in count.build_post_results(hall.file, vote, replace(sums, papers=most, lines=lines))
+            for row in post.rows
         ]
         assert [row.strokes.count("M") for row in rows] == [50, 51, most, 0, 1, 49, 99]
         assert {row.view_box for row in rows} == {box}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.election.rules import preparing
-from mulin.apps.election.rules.state import Notice, Objection, Runner
+from mulin.apps.election.rules.state import CandidateState, Notice, Objection
 from mulin.engines.tally import Reading
 from tests.apps.election.states import (
     DAY,
@@ -174,7 +174,7 @@ def test_thirty_are_nominated_at_most_beside_those_written_in():
 
 def test_somebody_is_nominated_only_for_posts_with_an_open_seat():
     state = nominate(one_seat_open(), "X", checked=False, kin=["A"])
-    assert state.runners["X"] == Runner(("member",), "X", woman=True, kin=frozenset("A"), since=1)
+    assert state.runners["X"] == CandidateState(("member",), "X", woman=True, kin=frozenset("A"), since=1)
     for posts in ("head", "head member", "deputy", ""):
         with refused("还有名额的职务"):
             nominate(state, "Y", posts)
@@ -309,4 +309,4 @@ def test_the_work_is_handed_over_once_and_not_before_election_day():
     assert handed.handed_on == iso(DAY)
     for other in (handed, elected()):
         with refused("没有要移交的"):
-            preparing.handed_over(other, {"on": DAY}, moment(DAY))
+            preparing.apply_work_handed_over(other, {"on": DAY}, moment(DAY))

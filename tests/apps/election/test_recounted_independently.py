@@ -61,7 +61,7 @@ def count_at_random(poll, chance):
         poll.add_up(PaperSums(len(papers), 0, {}, yes, [0] * len(yes), {}))
     else:
         poll.count(papers)
-    results.announce(photos={1: make_photo()}, **poll.how)
+    results.announce_vote_result(photos={1: make_photo()}, **poll.how)
     assert [line.yes for line in poll.state.votes[-1].sums.lines] == yes
 
 
@@ -71,10 +71,12 @@ def take(poll, step, chance):
         contesting.order_recount(vote=chance.choice(state.counted).number, reason="念错", **poll.how)
         count_at_random(poll, chance)
     elif step == "annul" and state.decided:
-        contesting.annul(reason="贿选", **poll.how)
+        contesting.annul_election(reason="贿选", **poll.how)
     elif step == "object" and state.counted:
         contesting.object_to_result(person=None, text="不服", **poll.how)
-        contesting.answer_objection(order=len(state.objections) + 1, upheld=False, reason="查无实据", **poll.how)
+        contesting.rule_on_result_objection(
+            order=len(state.objections) + 1, upheld=False, reason="查无实据", **poll.how
+        )
     elif (
         step == "offices"
         and not state.over
@@ -85,9 +87,9 @@ def take(poll, step, chance):
     elif state.open_seats and not state.over:
         poll.print()
         if step == "void":
-            boxes.void(reason="印错了", **poll.how)
+            boxes.void_running_vote(reason="印错了", **poll.how)
         elif step == "too few":
-            boxes.begin_count(mixed=True, **poll.open(3).how)
+            boxes.begin_ballot_count(mixed=True, **poll.open(3).how)
         else:
             count_at_random(poll.open(chance.randint(9, 12)), chance)
 
@@ -96,7 +98,9 @@ def take(poll, step, chance):
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
     chance, poll = random.Random(seed), Poll(world.committee).representatives(12, 12)  # noqa: S311
     for name, post in SEVEN.items():  # all women, so that no seat is kept
-        candidates.nominate(who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how)
+        candidates.nominate_candidate(
+            who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how
+        )
     for step in [one for drawn in chance.sample(STEPS, len(STEPS)) for one in ("vote", drawn)]:
         take(poll, step, chance)
         entries = poll.row.thread.entries.order_by("seq").values_list("verb", "payload")

@@ -47,7 +47,7 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     assert change(secretary, OWN, "居民会议", list_days=25, margin="each").status_code == 302
     assert running.state.rules == SHIPPED["residents"]
     assert "省选举办法" not in Client().get(f"/elections/{running.number}/").text
-    opening.cancel(reason="改期", **running.how)
+    opening.cancel_election(reason="改期", **running.how)
     rules = Poll(world.committee, "residents").state.rules
     assert (rules.proxies, rules.void, rules.list_days, rules.margin) == (2, "whole", 25, "each")
     assert get_rules_in_force("residents", running.today, world.yx.path).list_days == 20
@@ -123,13 +123,13 @@ def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin,
     poll = Poll(world.committee).nominate("丁一", "head")
     for name in ("王二", "冯三", "刘四", "李五", "陈六"):
         poll.nominate(name)
-    assert (not list(ballots.against_candidates(poll.state))) == enough
+    assert (not list(ballots.list_candidate_obstacles(poll.state))) == enough
 
 
 def test_where_relatives_have_to_agree_the_offices_wait(world, office):
     change(office, "/desk/procedures/representatives/", relatives="agree")
     poll = Poll(world.committee).representatives(3, 3).seven()
-    candidates.describe(order=4, woman=False, kin=[1], **poll.how)
+    candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)
     assert {"丁一", "刘四"} < set(poll.vote(["o-oooo-"] * 3).elected)
     with pytest.raises(Refusal, match="近亲属"):
         poll.conclude()

@@ -35,15 +35,15 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
     for label, advance in (
         ("办理选民名单", lambda: poll.register(hung=21)),
         ("确定候选人", poll.seven),
-        ("新增投票站或流动票箱", lambda: boxes.add_box(name="礼堂", mobile=False, **poll.how)),
+        ("新增投票站或流动票箱", lambda: boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)),
         ("确定选票", lambda: poll.print(12)),
-        ("登记封箱或交接", lambda: boxes.hand_box(box=1, seal="7", keepers="甲一、乙二", **poll.how)),
+        ("登记封箱或交接", lambda: boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)),
         ("登记开箱票数", lambda: poll.open(12, seal="7")),
-        ("确认票数", lambda: boxes.begin_count(mixed=True, **poll.how)),
+        ("确认票数", lambda: boxes.begin_ballot_count(mixed=True, **poll.how)),
         ("设置计票桌", lambda: poll.count(["o-oooo-"] * 12)),
-        ("公布票数", lambda: results.announce(**poll.how)),
+        ("公布票数", lambda: results.announce_vote_result(**poll.how)),
         ("确认新班子上任", poll.conclude),
-        ("登记工作移交", lambda: results.hand_over(on=poll.today, **poll.how)),
+        ("登记工作移交", lambda: results.record_handover(on=poll.today, **poll.how)),
     ):
         assert next_step() == label
         advance()
@@ -52,7 +52,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
 
 
 def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
-    opening.cancel(reason="台风", **town.how)
+    opening.cancel_election(reason="台风", **town.how)
     page = office.get(address(town, "keep")).text
     assert ("台风" in page, "?do=" in page) == (True, False)
     assert read_rows(office.get(reverse("election:desk"), {"phase": "preparing"}).text) == []
@@ -60,7 +60,9 @@ def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
 
 
 def test_an_objection_is_read_beside_its_ruling(town, world, office):
-    voters.object_to_list(person=world.wang, text="漏了我家", on=town.state.find_first_posting_date("list"), **town.how)
+    voters.object_to_voter_list(
+        person=world.wang, text="漏了我家", on=town.state.find_first_posting_date("list"), **town.how
+    )
     label, href = read_filled_button(office.get(address(town, "keep")).text)
     assert (label, "漏了我家" in office.get(href).text) == ("处理申诉", True)
     ruling = {"do": "ruling", "key": uuid4().hex, "order": 1, "upheld": "no", "text": "户籍不在这里"}
@@ -85,7 +87,7 @@ def test_voters_are_registered_one_after_another_or_by_building(world, office):
 
 
 def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, office):
-    voters.give_proxy(
+    voters.record_proxy(
         voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
     )
     lines = office.get(address(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()

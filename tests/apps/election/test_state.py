@@ -91,7 +91,7 @@ def test_a_fold_takes_every_entry_after_the_first_and_passes_over_others():
         "room": "礼堂",
     }
     entries = [("election_opened", first), ("box_added", {"box": 1, "mobile": True}), ("redacted", {})]
-    state = fold.fold([EntryData(verb, "system", "", moment(DAY), fact) for verb, fact in entries])
+    state = fold.compute_election_state([EntryData(verb, "system", "", moment(DAY), fact) for verb, fact in entries])
     assert (state.day, state.room, state.seats, state.boxes) == (iso(DAY), "礼堂", {"member": 3}, {1: True})
 
 

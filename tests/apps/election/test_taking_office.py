@@ -9,7 +9,7 @@ import pytest
 
 from mulin.apps.election.actions import boxes, candidates, opening, results
 from mulin.apps.election.paper import voting
-from mulin.apps.election.paper.frame import Frame
+from mulin.apps.election.paper.frame import ElectionLetterhead
 from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Grant, Viewer
@@ -103,7 +103,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
 
     assert poll.row.voters.count() == 5
     office.post(follow("确定推荐票"), {"printed": 12})
-    ballot = voting.ballots(Frame(poll.file, "", "", poll.today, ""), 1)[0]
+    ballot = voting.build_election_ballots(ElectionLetterhead(poll.file, "", "", poll.today, ""), 1)[0]
     assert (ballot.title, ballot.write_in) == ("推荐票", "推荐他人")
     assert ballot.contests == [typeset.Contest("书记（推荐 1 名）", [], 1), typeset.Contest("委员（推荐 2 名）", [], 2)]
     office.post(follow("登记推荐票张数"), {"issued": 10, "spoiled": 0, "left": 2, "returned": 10})
@@ -130,9 +130,9 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
 def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
     poll = Poll(branch, "party", members=2)
     poll.vote([written("", head="丁一", member="冯三 刘四"), written("", head="王二")])
-    candidates.approve(orders=[1, 2, 3, 4], checker="街道党工委", **poll.how)
+    candidates.confirm_several_candidates(orders=[1, 2, 3, 4], checker="街道党工委", **poll.how)
     poll.vote([written("--oo", head=world.wang.name)] * 5)
-    candidates.check(order=5, checker="街道党工委", **poll.how)
+    candidates.confirm_candidate_eligible(order=5, checker="街道党工委", **poll.how)
     with pytest.raises(Refusal, match="不在本支部的党员名单上"):
         poll.conclude(approved_by="街道党工委")
 
@@ -149,12 +149,12 @@ def nominating(world, monkeypatch):
 
 def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating):
     poll = nominating("vote")
-    boxes.begin_count(mixed=True, **poll.print().open(20).how)
+    boxes.begin_ballot_count(mixed=True, **poll.print().open(20).how)
     assert poll.state.votes[0].phase == "void"
     poll.vote([written("", head="丁一")] * 25 + [written("", head="王二")] * 16)
     with pytest.raises(Refusal, match="得票更多的人没有审查"):
-        candidates.check(order=2, checker="选举委员会", **poll.how)
-    candidates.approve(orders=[2, 1], checker="选举委员会", **poll.how)
+        candidates.confirm_candidate_eligible(order=2, checker="选举委员会", **poll.how)
+    candidates.confirm_several_candidates(orders=[2, 1], checker="选举委员会", **poll.how)
     assert [one.checked for one in poll.state.runners.values()] == [True, True]
 
 
@@ -163,7 +163,7 @@ def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
     with pytest.raises(Refusal, match="是谁提名的"):
         poll.nominate("丁一", "head")
     poll.nominate("丁一", "head", proposer="self").print().open(41).count([written("o", member="冯三")] * 41)
-    results.announce(women=["冯三"], **poll.how)
+    results.announce_vote_result(women=["冯三"], **poll.how)
     assert poll.elected == ["丁一", "冯三"]
 
 

@@ -10,7 +10,7 @@ import pytest
 from django.core.exceptions import ValidationError
 
 from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.usual import SHIPPED, from_facts
+from mulin.apps.election.rules.usual import SHIPPED, parse_election_rules
 from mulin.core.meetings import kinds
 from mulin.engines.tally import Share
 
@@ -57,10 +57,16 @@ def test_the_shipped_figures(name):
 def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     rules = replace(SHIPPED[code], starts_on=date(2027, 3, 1), sources={"proxies": "省选举办法"})
     facts = json.loads(json.dumps(rules.facts()))
-    assert from_facts(facts) == rules
-    assert (from_facts(facts).source("proxies"), from_facts(facts).source("void")) == ("省选举办法", "local")
+    assert parse_election_rules(facts) == rules
+    assert (parse_election_rules(facts).source("proxies"), parse_election_rules(facts).source("void")) == (
+        "省选举办法",
+        "local",
+    )
     del facts["sources"]
-    assert (from_facts(facts).sources, from_facts(facts, {"void": "县里"}).sources) == ({}, {"void": "县里"})
+    assert (parse_election_rules(facts).sources, parse_election_rules(facts, {"void": "县里"}).sources) == (
+        {},
+        {"void": "县里"},
+    )
 
 
 @pytest.mark.parametrize(
@@ -89,7 +95,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     ],
 )
 def test_each_figure_in_words(code, name, words):
-    assert {one.name: one.words for one in wording.figures(SHIPPED[code])}.get(name) == words
+    assert {one.name: one.words for one in wording.list_rule_figures(SHIPPED[code])}.get(name) == words
 
 
 @pytest.mark.parametrize(
@@ -102,7 +108,7 @@ def test_each_figure_in_words(code, name, words):
     ],
 )
 def test_each_figure_names_its_source(code, name, local, expected):
-    figure = wording.figure(replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name)
+    figure = wording.get_rule_figure(replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name)
     assert (figure.source, figure.checked, figure.since) == expected
 
 

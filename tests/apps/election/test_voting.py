@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.election.rules import voting
-from mulin.apps.election.rules.state import Closed, Papers, Runner
+from mulin.apps.election.rules.state import BallotFigures, CandidateState, ClosedTable
 from mulin.engines.tally import Reading, Turnout
 from tests.apps.election.states import (
     DAY,
@@ -97,7 +97,9 @@ def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_be
     with refused("还没到选举日"):
         open_box(state, papers, today="2026-12-19")
     for before, day in ((state, DAY), (state, "2026-12-21"), (printed(ready("party")), "2026-12-01")):
-        assert open_box(before, papers, today=day).running.papers == Papers(issued=12, spoiled=1, left=12, returned=11)
+        assert open_box(before, papers, today=day).running.papers == BallotFigures(
+            issued=12, spoiled=1, left=12, returned=11
+        )
 
 
 @pytest.mark.parametrize(("left", "total"), [(9, 24), (11, 26)])
@@ -116,7 +118,7 @@ def test_the_papers_of_all_boxes_are_added_before_the_count():
     with refused("= 24 张，印的是 25 张"):
         count(open_box(first, (4, 2, 3, 3), box=2))
     vote = count(open_box(first, (4, 2, 4, 3), box=2))
-    assert (vote.phase, vote.papers, vote.turnout) == ("counting", Papers(13, 3, 9, 11), Turnout(20, 13, 13, 11))
+    assert (vote.phase, vote.papers, vote.turnout) == ("counting", BallotFigures(13, 3, 9, 11), Turnout(20, 13, 13, 11))
 
 
 @pytest.mark.parametrize(
@@ -184,7 +186,7 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     state = decide(decide(decide(tables(counting(ready(), 12), None), 3), 4), 4, struck=True)
     assert state.running.decided == {(1, 3)}
     closed = step(state, "table_closed", table=1, papers=12, digest="d")
-    assert closed.running.tables == {1: Closed(12, "d")}
+    assert closed.running.tables == {1: ClosedTable(12, "d")}
     assert step(closed, "table_reopened", table=1) == state == step(state, "seat_relieved")
     for act, why in (
         (lambda: decide(closed, 5), "已经计完了"),
@@ -206,11 +208,11 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     ],
 )
 def test_the_tables_add_up_to_the_ballots_returned(sizes, why):
-    assert voting.against_result(tables(counting(ready(), 14, 12), *sizes).running) == why
+    assert voting.describe_result_obstacle(tables(counting(ready(), 14, 12), *sizes).running) == why
 
 
 def test_no_result_without_a_table_even_if_no_ballot_came_back():
-    assert "计了 0 张" in voting.against_result(counting(ready("party"), 1, 0).running)
+    assert "计了 0 张" in voting.describe_result_obstacle(counting(ready("party"), 1, 0).running)
 
 
 @pytest.mark.parametrize(
@@ -227,7 +229,7 @@ def test_no_result_without_a_table_even_if_no_ballot_came_back():
     ],
 )
 def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(sizes, together):
-    assert voting.pooled(tables(counting(ready(), 12), *sizes).running) == together
+    assert voting.pool_small_tables(tables(counting(ready(), 12), *sizes).running) == together
 
 
 def test_the_result_is_the_sum_of_the_published_piles():
@@ -309,7 +311,7 @@ def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, votes, 
 def test_a_name_written_in_is_elected_by_the_same_majority_unless_it_is_barred(barred, members):
     written = [{"key": "Z", "digest": "d", "woman": True, "barred": barred}]
     state = voted(ready(), [Reading("o--o-", (("member", "Z"),))] * 7 + ["o--o-"] * 5, written)
-    assert state.runners["Z"] == Runner(("member",), "d", woman=True, written=True, withdrawn=barred)
+    assert state.runners["Z"] == CandidateState(("member",), "d", woman=True, written=True, withdrawn=barred)
     assert (state.seated["member"], state.votes[0].known) == (members, 6)
 
 

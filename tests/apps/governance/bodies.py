@@ -70,14 +70,14 @@ class Sitting:
         return self
 
     def move(self) -> Motion:
-        motion = floor.move(item=1, text="照方案办", mover=self.seats[0], **self.how)
-        floor.second(motion=motion.uuid, seat=self.seats[1], **self.how)
+        motion = floor.propose_motion(item=1, text="照方案办", mover=self.seats[0], **self.how)
+        floor.second_motion(motion=motion.uuid, seat=self.seats[1], **self.how)
         return floor.close_debate(motion=motion.uuid, **self.how)
 
     def resolve(self) -> str:
         motion = self.move().uuid
-        floor.count(motion=motion, counts=[ChannelCount("hand", len(self.seats), 0, 0)], **self.how)
-        return floor.resolve(motion=motion, **self.how).thread.number
+        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(self.seats), 0, 0)], **self.how)
+        return floor.create_resolution(motion=motion, **self.how).thread.number
 
     def close(self) -> None:
         self.how["now"] += timedelta(hours=1)

@@ -18,11 +18,11 @@ SIGNER = "voice.record or signer"
 
 @who_may(
     {
-        demands.start: SIGNER,
-        demands.sign: SIGNER,
-        demands.withdraw: SIGNER,
-        demands.stop: "office.see",
-        demands.convene: "meeting.call",
+        demands.start_meeting_demand: SIGNER,
+        demands.sign_meeting_demand: SIGNER,
+        demands.withdraw_demand_signature: SIGNER,
+        demands.stop_meeting_demand: "office.see",
+        demands.convene_demanded_meeting: "meeting.call",
     }
 )
 def test_demanding_a_meeting(s: Scene) -> None:
@@ -31,39 +31,39 @@ def test_demanding_a_meeting(s: Scene) -> None:
         person(s.world, f"居民{number:02}")
     s.party("signer", wang)
     asked = {"place": s.world.gh, "body": Demand.Body.values[0], "person": wang}
-    number = do(demands.start, topic="停车", **asked).thread.number
+    number = do(demands.start_meeting_demand, topic="停车", **asked).thread.number
     s.party("first signer", wang)
     s.party("signer", li)
-    do(demands.sign, number=number, people=[li])
-    do(demands.withdraw, number=number, person=li)
-    do(demands.stop, number=number, reason="已经开过会", by=s.clerk)
+    do(demands.sign_meeting_demand, number=number, people=[li])
+    do(demands.withdraw_demand_signature, number=number, person=li)
+    do(demands.stop_meeting_demand, number=number, reason="已经开过会", by=s.clerk)
 
-    number = demands.start(topic="路灯", **asked, **s.system).thread.number
+    number = demands.start_meeting_demand(topic="路灯", **asked, **s.system).thread.number
     Demand.objects.filter(thread__number=number).update(state=Demand.State.REACHED)
     for _new_then_known in range(2):
-        do(demands.convene, number=number, by=s.secretary)
+        do(demands.convene_demanded_meeting, number=number, by=s.secretary)
 
 
 @who_may(
     {
-        mandates.grant: "meeting.call",
-        mandates.classify: "meeting.call",
-        mandates.end: "meeting.call",
-        reviews.rate: "meeting.call but not rated",
+        mandates.record_mandate: "meeting.call",
+        mandates.classify_item_with_mandate: "meeting.call",
+        mandates.end_mandate: "meeting.call",
+        reviews.record_committee_ratings: "meeting.call but not rated",
     }
 )
 def test_mandates_and_ratings(s: Scene) -> None:
     do, place = partial(s.do, by=s.secretary), s.world.gh
     subject, term = next(iter(mandates.list_delegable_subjects(place.kind))), {"starts_on": s.today, "ends_on": s.today}
-    mandate = do(mandates.grant, place=place, subjects=[subject], record="居民会议记录", **term)
-    do(mandates.end, number=mandate.thread.number, reason="收回")
+    mandate = do(mandates.record_mandate, place=place, subjects=[subject], record="居民会议记录", **term)
+    do(mandates.end_mandate, number=mandate.thread.number, reason="收回")
     planned = meetings.create_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number
     meetings.add_agenda_item(number=planned, title="一年的事", **s.system)
-    do(mandates.classify, number=planned, order=1, subject=subject)
+    do(mandates.classify_item_with_mandate, number=planned, order=1, subject=subject)
 
     appoint_to_office(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
     s.party("rated", s.world.li)
     chair = supervisor(place)
     sitting = Sitting(place, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(chair)
     votes = dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (3, 0, 0))
-    do(reviews.rate, number=sitting.number, votes=votes)
+    do(reviews.record_committee_ratings, number=sitting.number, votes=votes)

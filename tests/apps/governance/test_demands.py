@@ -11,7 +11,7 @@ from django.test import Client
 from mulin.apps.governance import queries
 from mulin.apps.governance.actions import demands
 from mulin.apps.governance.models import Demand
-from mulin.apps.governance.rules import Support
+from mulin.apps.governance.rules import DemandSupport
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
@@ -33,7 +33,7 @@ def people(town):
 
 
 def start(town, first, body="assembly", **more):
-    return demands.start(
+    return demands.start_meeting_demand(
         place=town.gh, body=body, topic="加装电梯", person=first, by=herself(first), now=NOW, **more
     ).thread.number
 
@@ -48,30 +48,30 @@ def waits(town):
 
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):
     number = start(town, people[0])
-    assert demands.sign(number=number, people=[*people[:2], people[1]], **ACTING) == 1
+    assert demands.sign_meeting_demand(number=number, people=[*people[:2], people[1]], **ACTING) == 1
     assert (missing(), waits(town)) == ({"adults": 1, "households": 1}, False)
-    demands.sign(number=number, people=[people[2]], **ACTING)
+    demands.sign_meeting_demand(number=number, people=[people[2]], **ACTING)
     assert waits(town)
-    meeting = queries.demanded_meetings(number, "assembly").get().thread.number
+    meeting = queries.list_demanded_meetings(number, "assembly").get().thread.number
     meetings.call_meeting(number=meeting, starts_at=later(days=10), room="礼堂", **ACTING)
     assert not waits(town)
     assert {row.person for row in Notification.objects.filter(about=meeting)} == set(people[:3])
     meetings.cancel_meeting(number=meeting, reason="下雪", **ACTING)
     assert waits(town)
-    assert queries.demanded_meetings(number, "assembly").get().state == "wanted"
+    assert queries.list_demanded_meetings(number, "assembly").get().state == "wanted"
     with pytest.raises(Refusal, match="已经结束"):
-        demands.withdraw(number=number, person=people[0], **ACTING)
+        demands.withdraw_demand_signature(number=number, person=people[0], **ACTING)
 
 
 def test_only_adults_of_the_place_sign_and_each_for_herself(town, people):
     number = start(town, people[0])
     for other in (person("小孩", town.door, birth_year=2009), person("外村人", town.yx)):
         with pytest.raises(Refusal, match="不能算一票"):
-            demands.sign(number=number, people=[other], of_age=True, **ACTING)
+            demands.sign_meeting_demand(number=number, people=[other], of_age=True, **ACTING)
     for by in (herself(people[0]), town.stranger):
         with pytest.raises(Http404):
-            demands.sign(number=number, people=[people[1]], by=by, now=NOW)
-    demands.withdraw(number=number, person=people[0], by=herself(people[0]), now=NOW)
+            demands.sign_meeting_demand(number=number, people=[people[1]], by=by, now=NOW)
+    demands.withdraw_demand_signature(number=number, person=people[0], by=herself(people[0]), now=NOW)
     assert Demand.objects.get().state == "closed"
 
 
@@ -87,15 +87,15 @@ def test_only_representatives_demand_their_meeting(town, people):
 
 def test_owners_count_once_for_each_home_of_their_building(town, people):
     number = start(town, people[0], "owners", area=town.three)
-    demands.sign(number=number, people=people[:4], **ACTING)
+    demands.sign_meeting_demand(number=number, people=people[:4], **ACTING)
     assert missing() == {"owners": 1}
 
 
 def test_the_committee_cannot_stop_a_demand(town, people):
     how = {"number": start(town, people[0]), "reason": "辱骂他人", "now": NOW}
     with pytest.raises(Http404):
-        demands.stop(by=town.secretary, **how)
-    demands.stop(by=viewer("office", town.street), **how)
+        demands.stop_meeting_demand(by=town.secretary, **how)
+    demands.stop_meeting_demand(by=viewer("office", town.street), **how)
     assert "加装电梯" not in Client().get(f"/demands/{how['number']}/").text
 
 
@@ -121,41 +121,43 @@ def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people)
 
 def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):
     number = start(town, people[0])
-    assert Demand.objects.get().support == [Support("adults", 1, 21, 3), Support("households", 1, 11, 2)]
-    demands.sign(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
+    assert Demand.objects.get().support == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 1, 11, 2)]
+    demands.sign_meeting_demand(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
     demand = Demand.objects.get()
     assert (missing(), demand.state, demand.due_on) == ({"adults": 1, "households": 0}, "reached", date(2026, 12, 26))
 
 
 def test_a_village_counts_adults_only(town):
     villagers = [person(f"村民{n:02}", town.at(f"6-{101 + n // 6}", town.yx)) for n in range(11)]
-    demand = demands.start(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
-    assert (demand.support, demand.state) == ([Support("adults", 1, 11, 2)], "open")
+    demand = demands.start_meeting_demand(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
+    assert (demand.support, demand.state) == ([DemandSupport("adults", 1, 11, 2)], "open")
 
 
 def test_a_signer_counts_until_the_day_she_leaves_and_without_a_door_for_no_household(town, people):
-    demands.sign(number=start(town, people[20]), people=[person("没有门牌", town.gh)], **ACTING)
+    demands.sign_meeting_demand(number=start(town, people[20]), people=[person("没有门牌", town.gh)], **ACTING)
     Person.objects.filter(pk=people[20].pk).update(left_on=date(2026, 12, 1))
     before, after = (
-        list(queries.support(Demand.objects.get(), day)) for day in (date(2026, 11, 30), date(2026, 12, 1))
+        list(queries.count_demand_support(Demand.objects.get(), day)) for day in (date(2026, 11, 30), date(2026, 12, 1))
     )
-    assert before == [Support("adults", 2, 22, 3), Support("households", 1, 11, 2)]
-    assert after == [Support("adults", 1, 21, 3), Support("households", 0, 10, 1)]
+    assert before == [DemandSupport("adults", 2, 22, 3), DemandSupport("households", 1, 11, 2)]
+    assert after == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 0, 10, 1)]
 
 
 def test_a_third_of_the_representatives_demand_an_assembly(town, people):
     body = group(town.gh, "GH:delegates", "delegates", "居民代表")
     for one in people[1:5]:
         serve(body, person=one)
-    demands.sign(number=start(town, people[0]), people=[people[1]], **ACTING)
-    assert Demand.objects.get().support[-1] == Support("representatives", 1, 4, 2)
+    demands.sign_meeting_demand(number=start(town, people[0]), people=[people[1]], **ACTING)
+    assert Demand.objects.get().support[-1] == DemandSupport("representatives", 1, 4, 2)
 
 
 def test_one_person_has_started_three_open_demands_at_most(town, people):
     def begin(topic, first):
-        return demands.start(place=town.gh, body="assembly", topic=topic, person=first, **ACTING).thread.number
+        return demands.start_meeting_demand(
+            place=town.gh, body="assembly", topic=topic, person=first, **ACTING
+        ).thread.number
 
-    demands.sign(number=begin("别人发起的", people[1]), people=[people[0]], **ACTING)
+    demands.sign_meeting_demand(number=begin("别人发起的", people[1]), people=[people[0]], **ACTING)
     for topic in ("电梯", "停车", "路灯"):
         begin(topic, people[0])
     with pytest.raises(Refusal, match="最多同时发起 3 份"):

@@ -17,11 +17,13 @@ DAY = timedelta(days=1)
 
 def grant(place, **more):
     facts = {"subjects": ["everybody"], "record": "记录本第 3 页", "starts_on": TODAY, "ends_on": TODAY} | more
-    return mandates.grant(place=place, **facts, **ACTING)
+    return mandates.record_mandate(place=place, **facts, **ACTING)
 
 
 def discussed(sitting):
-    mandates.classify(order=1, subject="everybody", party_on=TODAY, party_record="支委会记录", **sitting.how)
+    mandates.classify_item_with_mandate(
+        order=1, subject="everybody", party_on=TODAY, party_record="支委会记录", **sitting.how
+    )
     return sitting
 
 
@@ -45,7 +47,7 @@ def test_a_mandate_ends_with_its_resolution(town):
     resolution = discussed(assembly).resolve()
     grant(town.gh, record=resolution)
     sitting = discussed(Sitting(town.gh, "delegates", "representative", 4).open())
-    floor.revoke(number=resolution, reason="数错了", **ACTING)
+    floor.revoke_resolution(number=resolution, reason="数错了", **ACTING)
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
 
@@ -71,7 +73,9 @@ def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(to
     with pytest.raises(Refusal, match="不能在将来"):
         grant(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
     sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
-    mandates.classify(order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how)
+    mandates.classify_item_with_mandate(
+        order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how
+    )
     grant(town.gh)
     sitting.how["now"] = NOW
     with pytest.raises(Refusal, match="授权"):

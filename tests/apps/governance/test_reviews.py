@@ -25,7 +25,7 @@ def appraisal(town, chair, days=0):
 
 
 def rate(sitting, votes, **more):
-    reviews.rate(votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | more)
+    reviews.record_committee_ratings(votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | more)
 
 
 def due(by, now=NOW):
@@ -124,7 +124,7 @@ def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_cha
         lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
     )
     head, first, second = sitting.row.roll.filter(capacity="committee").order_by("pk")
-    reviews.rate(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
+    reviews.record_committee_ratings(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
     meetings.remove_from_roll(listed=first.uuid, **sitting.how)
     form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
     assert [form.initial[f"{second.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

@@ -25,7 +25,7 @@ iso = date.fromisoformat
     ],
 )
 def test_the_last_day_of_a_period(day, months, last):
-    assert rules.period_end(iso(day), months) == iso(last)
+    assert rules.compute_period_end(iso(day), months) == iso(last)
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def test_the_last_day_of_a_period(day, months, last):
     [(None, "2026-12-31"), ("2026-01-01", "2026-06-30"), ("2026-03-31", "2026-06-30"), ("2026-10-01", "2027-03-31")],
 )
 def test_a_quarterly_meeting_is_due_in_the_quarter_after_the_last(held, due):
-    assert rules.next_due(held and iso(held), 3, iso("2026-11-24")) == iso(due)
+    assert rules.compute_next_meeting_deadline(held and iso(held), 3, iso("2026-11-24")) == iso(due)
 
 
 @pytest.mark.parametrize(
@@ -48,9 +48,9 @@ def test_a_quarterly_meeting_is_due_in_the_quarter_after_the_last(held, due):
     ],
 )
 def test_a_grade_needs_over_half_of_those_present(fit, unfit, present, grade):
-    assert rules.grade(fit, unfit, present) == grade
+    assert rules.compute_appraisal_grade(fit, unfit, present) == grade
 
 
 @pytest.mark.parametrize(("signed", "missing"), [(0, 10), (9, 1), (10, 0), (11, 0)])
 def test_how_many_signatures_are_missing(signed, missing):
-    assert rules.Support("adults", signed, total=100, needed=10).missing == missing
+    assert rules.DemandSupport("adults", signed, total=100, needed=10).missing == missing

@@ -11,7 +11,7 @@ from django.core.exceptions import ValidationError
 from django.test import Client
 
 from mulin.apps.deliberation import actions as floor
-from mulin.apps.deliberation.queries.comers import comers
+from mulin.apps.deliberation.queries.comers import find_people_to_sign_in
 from mulin.core.meetings import actions, defaults, queries
 from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.actions.procedures import create_procedure_version
@@ -32,11 +32,11 @@ def test_owners_need_the_majority_of_the_area_too(town):
     motion = sitting.move()
     for area, agreed in ((0, 0), (30_001, 20_000), (30_000, 30_000), (30_000, 0)):
         with pytest.raises(Refusal, match="面积"):
-            floor.count(
+            floor.record_vote_count(
                 motion=motion.uuid, counts=[ChannelCount("hand", 2, 1, 0, area=area, area_yes=agreed)], **sitting.how
             )
     counts = [ChannelCount("hand", 2, 1, 0, area=30_000, area_yes=15_000)]
-    assert floor.count(motion=motion.uuid, counts=counts, **sitting.how).state != "passed"
+    assert floor.record_vote_count(motion=motion.uuid, counts=counts, **sitting.how).state != "passed"
     typed = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
     with time_machine.travel(later(minutes=5)):
         client("secretary", town.gh).post(f"/desk/meetings/{sitting.number}/count/{motion.uuid}/", typed)
@@ -118,7 +118,7 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
 
 def test_a_committee_member_is_offered_once_and_counts(town):
     sitting = Sitting(town.gh, "delegates", "representative", 4)
-    [comer] = comers("俞主任", sitting.row, town.secretary, NOW)
+    [comer] = find_people_to_sign_in("俞主任", sitting.row, town.secretary, NOW)
     actions.sign_in_attendee(office=comer.office, **sitting.how)
     state = queries.load_meeting_state(sitting.row)
     assert compute_headcount_at(state.procedure, state, NOW).counted == 1

@@ -41,15 +41,17 @@ def wang(town):
 @pytest.fixture
 def how(town, wang):
     acting = {"by": town.secretary, "now": NOW}
-    case = actions.open_case(place=town.gh, first=wang, second="装修公司", text="楼上漏水", mediator="老和", **acting)
+    case = actions.open_mediation_case(
+        place=town.gh, first=wang, second="装修公司", text="楼上漏水", mediator="老和", **acting
+    )
     return {"number": case.thread.number, **acting}
 
 
 def drafted(how, answer="private"):
     for party in (1, 2):
-        actions.answer(party=party, answer=answer, **how)
-    actions.note_session(on=TODAY, text="对方私下说的底线", **how)
-    actions.draft(text="重做防水", perform_by=DUE, **how)
+        actions.record_party_consent(party=party, answer=answer, **how)
+    actions.record_mediation_session(on=TODAY, text="对方私下说的底线", **how)
+    actions.draft_mediation_agreement(text="重做防水", perform_by=DUE, **how)
 
 
 def due(how):
@@ -58,56 +60,56 @@ def due(how):
 
 def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
     drafted(how)
-    copies = paper.agreement(queries.read(**how), TODAY)
+    copies = paper.build_agreement_copies(queries.load_case_file(**how), TODAY)
     assert [one.standing for one in copies] == [
         f"第 1 稿 · {name} 保存" for name in ("王桂芳", "装修公司", "调解委员会")
     ]
     for _press in range(2):
-        actions.sign(**SIGNED, key="once", **how)
-    actions.give_copies(parties=[1], **how)
+        actions.record_agreement_signing(**SIGNED, key="once", **how)
+    actions.record_agreement_delivery(parties=[1], **how)
     assert due(how) == [TODAY]
-    actions.give_copies(parties=[2], **how)
+    actions.record_agreement_delivery(parties=[2], **how)
     assert due(how) == [DUE]
-    actions.follow_up(kept=True, text="修好了", **how)
+    actions.record_agreement_follow_up(kept=True, text="修好了", **how)
     assert not due(how)
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
     assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).kept
-    assert queries.read(**how).get_latest_note("terms") == "重做防水"
+    assert queries.load_case_file(**how).get_latest_note("terms") == "重做防水"
 
 
 def test_a_session_may_lie_366_days_back_and_no_more(how):
     for party in (1, 2):
-        actions.answer(party=party, answer="private", **how)
+        actions.record_party_consent(party=party, answer="private", **how)
     with pytest.raises(Refusal, match="和今天之间"):
-        actions.note_session(on=TODAY - timedelta(days=367), text="去年谈过", **how)
-    actions.note_session(on=TODAY - timedelta(days=366), text="去年谈过", **how)
-    assert queries.read(**how).get_latest_note("session") == "去年谈过"
+        actions.record_mediation_session(on=TODAY - timedelta(days=367), text="去年谈过", **how)
+    actions.record_mediation_session(on=TODAY - timedelta(days=366), text="去年谈过", **how)
+    assert queries.load_case_file(**how).get_latest_note("session") == "去年谈过"
 
 
 def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
     drafted(how)
-    actions.draft(text="再赔三百元", perform_by=DUE, **how)
+    actions.draft_mediation_agreement(text="再赔三百元", perform_by=DUE, **how)
     with pytest.raises(Refusal, match="协议改过了"):
-        actions.sign(**SIGNED, **how)
+        actions.record_agreement_signing(**SIGNED, **how)
     actions.change_mediator(mediator="老平", **how)
     with pytest.raises(Refusal, match="等各方同意"):
-        actions.sign(**SIGNED | {"draft": 2}, **how)
+        actions.record_agreement_signing(**SIGNED | {"draft": 2}, **how)
 
 
 def test_a_party_reads_and_answers_only_her_own_part(town, how, wang):
     drafted(how)
     own = how | {"by": herself(wang)}
-    assert [one.kind for one in queries.read(**own).notes] == ["dispute", "terms"]
+    assert [one.kind for one in queries.load_case_file(**own).notes] == ["dispute", "terms"]
     for other in (town.stranger, herself(person("邻居", town.door))):
         with pytest.raises(Http404):
-            queries.read(**how | {"by": other})
+            queries.load_case_file(**how | {"by": other})
     with pytest.raises(Http404):
-        actions.answer(party=2, answer="no", **own)
-    actions.answer(party=1, answer="no", **own)
-    assert list(paper.offered(queries.read(**own))) == ["ending"]
+        actions.record_party_consent(party=2, answer="no", **own)
+    actions.record_party_consent(party=1, answer="no", **own)
+    assert list(paper.list_printable_documents(queries.load_case_file(**own))) == ["ending"]
     assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).gone == 1
-    assert not queries.read(**how).get_latest_note("dispute")
+    assert not queries.load_case_file(**how).get_latest_note("dispute")
 
 
 def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how, wang):
@@ -115,19 +117,19 @@ def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how,
         with pytest.raises(Refusal, match="不能当调解员"):
             actions.change_mediator(mediator=f"老和、{one.name}", **how)
         with pytest.raises(Http404):
-            actions.end(text="算了", **how | {"by": replace(town.worker, person=str(one.uuid))})
+            actions.end_mediation(text="算了", **how | {"by": replace(town.worker, person=str(one.uuid))})
 
 
 def test_a_public_sitting_needs_and_follows_everybodys_yes(how):
-    actions.answer(party=1, answer="public", **how)
+    actions.record_party_consent(party=1, answer="public", **how)
     with pytest.raises(Refusal, match="都同意公开"):
-        actions.sit_in_public(**how)
+        actions.open_public_mediation_meeting(**how)
     drafted(how, "public")
-    actions.sit_in_public(**how)
+    actions.open_public_mediation_meeting(**how)
     meetings.call_meeting(
         number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
     )
-    actions.answer(party=2, answer="private", **how)
+    actions.record_party_consent(party=2, answer="private", **how)
     assert Case.objects.get().meeting.state == "cancelled"
 
 
@@ -136,10 +138,10 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
         return [task.text for task in owed.list_open_tasks(town.secretary, now=NOW, only="mediation.gone")]
 
     li, acting = person("李建国", town.door, phone="00000001002"), {"by": town.secretary, "now": NOW}
-    case = actions.open_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
+    case = actions.open_mediation_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
     how = {"number": case.thread.number, **acting}
     drafted(how, "public")
-    actions.sit_in_public(**how)
+    actions.open_public_mediation_meeting(**how)
     meetings.call_meeting(
         number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
     )
@@ -153,7 +155,7 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     assert (tasks(), ring(wang, NOW)) == ([], ["先前说会可能开不成，是通知错了。请以会议的通知为准。"])
     record_departure(person=li, **acting)
     assert tasks() == [how["number"]]
-    actions.note_session(on=TODAY, text="电话里说还来", **how | {"now": later(hours=1)})
+    actions.record_mediation_session(on=TODAY, text="电话里说还来", **how | {"now": later(hours=1)})
     assert tasks() == []
 
 
@@ -173,10 +175,10 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
 
 
 def test_a_party_is_led_to_her_case_while_it_runs(town, how, wang):
-    assert [case.thread.number for case in queries.open_cases_of(herself(wang))] == [how["number"]]
-    assert not queries.open_cases_of(herself(person("王小明", town.door)))
-    actions.answer(party=1, answer="no", **how)
-    assert not queries.open_cases_of(herself(wang))
+    assert [case.thread.number for case in queries.list_own_open_mediations(herself(wang))] == [how["number"]]
+    assert not queries.list_own_open_mediations(herself(person("王小明", town.door)))
+    actions.record_party_consent(party=1, answer="no", **how)
+    assert not queries.list_own_open_mediations(herself(wang))
 
 
 def test_a_worker_is_led_from_step_to_step(town, how):
@@ -218,8 +220,8 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     assert ring(party.person, now) == ["社区想为您调解一件纠纷，请告诉我们同意不同意。"]
     how = {"number": party.case.thread.number, "by": town.secretary, "now": now}
     for order in (1, 2):
-        actions.answer(party=order, answer="public", **how)
-    actions.sit_in_public(**how)
+        actions.record_party_consent(party=order, answer="public", **how)
+    actions.open_public_mediation_meeting(**how)
     how["number"] = Case.objects.get().meeting.thread.number
     for place in ("二楼", "三楼"):
         meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **how)
@@ -229,23 +231,23 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
 def test_nobody_is_rung_with_a_step_that_is_over(how, wang):
     actions.change_mediator(mediator="老平", **how)
     assert waiting_for(wang, NOW) == ["社区想为您调解一件纠纷，请告诉我们同意不同意。"]
-    actions.answer(party=1, answer="private", **how)
+    actions.record_party_consent(party=1, answer="private", **how)
     assert waiting_for(wang, NOW) == []
-    actions.answer(party=2, answer="private", **how)
+    actions.record_party_consent(party=2, answer="private", **how)
     assert waiting_for(wang, NOW) == ["各方都同意调解了，调解员会和您约时间。"]
-    actions.note_session(on=TODAY, text="谈过了", **how)
+    actions.record_mediation_session(on=TODAY, text="谈过了", **how)
     assert waiting_for(wang, NOW) == []
 
 
 def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(how, wang):
-    actions.answer(party=2, answer="no", **how)
+    actions.record_party_consent(party=2, answer="no", **how)
     assert [text[:6] for text in waiting_for(wang, NOW)] == ["调解终止了。"]
 
 
 def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, how):
     for order in (1, 2):
-        actions.answer(party=order, answer="public", **how)
-    actions.sit_in_public(**how)
+        actions.record_party_consent(party=order, answer="public", **how)
+    actions.open_public_mediation_meeting(**how)
     sitting = how | {"number": Case.objects.get().meeting.thread.number}
     for place in ("二楼", "三楼"):
         ring_everybody(NOW)
@@ -261,7 +263,7 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
 def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town, how, ending):
     for _press in range(2):
         if ending == "refused":
-            actions.answer(party=1, answer="no", key="once", **how)
+            actions.record_party_consent(party=1, answer="no", key="once", **how)
         else:
-            actions.end(text="谈不拢", key="once", **how)
+            actions.end_mediation(text="谈不拢", key="once", **how)
     assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解终止了") == 1

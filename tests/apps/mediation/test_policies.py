@@ -70,7 +70,7 @@ def test_note(town):
         of a worker without a household     secretary office
         any other                           STAFF
     """,
-    open_cases_of=lambda viewer: queries.open_cases_of(viewer) if viewer.person else [],
+    open_cases_of=lambda viewer: queries.list_own_open_mediations(viewer) if viewer.person else [],
 )
 def test_own_cases(town):
     def case_of(person, due_on):

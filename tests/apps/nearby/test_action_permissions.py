@@ -9,8 +9,8 @@ from django.core.files.base import ContentFile
 
 from mulin.apps.nearby.actions import coming, errands, facilities, map_files, marks, positions, reports, siting, ways
 from mulin.apps.nearby.models import Errand, MapFile, Picture
-from mulin.apps.nearby.rules.rooms import MAY, ROOMS, Centre
-from mulin.apps.nearby.rules.siting import FOUND, Question
+from mulin.apps.nearby.rules.rooms import MAY, ROOMS, RoomPlanQuestion
+from mulin.apps.nearby.rules.siting import FOUND, SitingQuestion
 from mulin.core.places.models import EditKind, Facility, Survey
 from mulin.core.records.models import Thread
 from mulin.engines import reach
@@ -20,78 +20,88 @@ from tests.actions.scene import Scene, who_may
 from tests.world import photo
 
 EDITOR = "map.edit"
-UNCHECKED = {reports.report: Open("anybody may say that a facility is not as listed; a worker then looks")}
+UNCHECKED = {
+    reports.report_facility_error: Open("anybody may say that a facility is not as listed; a worker then looks")
+}
 
 
 @who_may(
     {
         facilities.add_facility: EDITOR,
-        facilities.change_facility: EDITOR,
-        facilities.read_in: EDITOR,
-        positions.place_building: EDITOR,
-        positions.place_facility: EDITOR,
+        facilities.update_facility: EDITOR,
+        facilities.import_facilities: EDITOR,
+        positions.set_building_position: EDITOR,
+        positions.set_facility_position: EDITOR,
         facilities.close_facility: EDITOR,
         facilities.reopen_facility: EDITOR,
         errands.add_errand: EDITOR,
-        errands.drop_errand: EDITOR,
-        errands.add_picture: EDITOR,
-        errands.drop_picture: EDITOR,
-        reports.looked: EDITOR,
-        coming.offer: EDITOR,
-        coming.end_offer: EDITOR,
+        errands.remove_errand: EDITOR,
+        errands.add_facility_photo: EDITOR,
+        errands.remove_facility_photo: EDITOR,
+        reports.record_facility_check: EDITOR,
+        coming.add_home_service: EDITOR,
+        coming.end_home_service: EDITOR,
     }
 )
 def test_facilities(s: Scene) -> None:
     do, path = partial(s.do, by=s.worker), s.world.gh.path
-    said = facilities.Facts("pharmacy", "桂花药店", path, source="看过", **town.at(600))
+    said = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **town.at(600))
     facility = do(facilities.add_facility, said=said)
-    do(facilities.change_facility, facility=facility, said=replace(said, phone="000-1234"))
-    do(positions.place_facility, facility=facility, point=None)
-    do(positions.place_building, building=s.world.door.parent, point=(town.LON, town.LAT))
+    do(facilities.update_facility, facility=facility, said=replace(said, phone="000-1234"))
+    do(positions.set_facility_position, facility=facility, point=None)
+    do(positions.set_building_position, building=s.world.door.parent, point=(town.LON, town.LAT))
     do(errands.add_errand, facility=facility, name="配药", papers="医保卡")
-    do(errands.drop_errand, errand=Errand.objects.get())
-    do(errands.add_picture, facility=facility, data=photo(), caption="门口")
-    do(errands.drop_picture, picture=Picture.objects.get())
-    do(reports.looked, facility=facility, right=True)
+    do(errands.remove_errand, errand=Errand.objects.get())
+    do(errands.add_facility_photo, facility=facility, data=photo(), caption="门口")
+    do(errands.remove_facility_photo, picture=Picture.objects.get())
+    do(reports.record_facility_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
     do(facilities.reopen_facility, facility=facility)
     moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
-    do(facilities.change_facility, facility=facility, **moved, by=s.clerk)
+    do(facilities.update_facility, facility=facility, **moved, by=s.clerk)
 
     market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **town.at(400))
-    do(facilities.read_in, rows=[market], source="地图", place_path=path)
-    do(coming.end_offer, row=do(coming.offer, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"))
+    do(facilities.import_facilities, rows=[market], source="地图", place_path=path)
+    do(
+        coming.end_home_service,
+        row=do(coming.add_home_service, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"),
+    )
 
 
 @who_may(
     {
-        ways.read_ways: EDITOR,
-        marks.mark: EDITOR,
-        marks.unmark: EDITOR,
-        siting.ask: EDITOR,
-        siting.ask_rooms: EDITOR,
-        siting.show: "meeting.call",
+        ways.save_walking_network: EDITOR,
+        marks.add_map_correction: EDITOR,
+        marks.end_map_correction: EDITOR,
+        siting.request_siting_study: EDITOR,
+        siting.request_room_plan: EDITOR,
+        siting.publish_study: "meeting.call",
     }
 )
 def test_ways_and_studies(s: Scene) -> None:
     do, place, point = partial(s.do, by=s.worker), s.world.gh, tuple(town.at(600).values())
     corners = [{"id": n, "lon7": town.LON + n * 600 * town.METRE, "lat7": town.LAT} for n in (1, 2)]
     raw = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
-    do(ways.read_ways, raw=raw, source="走过一遍", credit="", place=place)
+    do(ways.save_walking_network, raw=raw, source="走过一遍", credit="", place=place)
     town.build(place)
-    do(marks.unmark, row=do(marks.mark, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"))
-    do(siting.ask, asked=Question("pharmacy"), place=place)
-    study = do(siting.ask_rooms, asked=Centre(500, point, tuple((code, MAY) for code in ROOMS)), place=place)
+    do(
+        marks.end_map_correction,
+        row=do(marks.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"),
+    )
+    do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
+    study = do(
+        siting.request_room_plan, asked=RoomPlanQuestion(500, point, tuple((code, MAY) for code in ROOMS)), place=place
+    )
     Thread.objects.filter(pk=study.thread_id).update(state=FOUND)  # spares the reckoning
-    do(siting.show, number=study.thread.number, by=s.secretary)
+    do(siting.publish_study, number=study.thread.number, by=s.secretary)
 
 
 @who_may(
     {
         map_files.upload_map: "rules.set",
-        map_files.clip_again: "rules.set",
+        map_files.reclip_map_file: "rules.set",
         map_files.adopt_map: "rules.set",
-        map_files.take_back_map: "rules.set",
+        map_files.revert_to_previous_map: "rules.set",
         map_files.delete_map_file: "rules.set",
     }
 )
@@ -99,8 +109,8 @@ def test_map_files(s: Scene) -> None:
     do, place = partial(s.do, by=s.steward), s.world.street
     town.survey()
     row = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
-    do(map_files.clip_again, row=row, where="东湖", radius_km=2)
+    do(map_files.reclip_map_file, row=row, where="东湖", radius_km=2)
     MapFile.objects.update(state=MapFile.READY, data=Survey.objects.get().data)  # spares the reading
     do(map_files.adopt_map, row=row)
-    do(map_files.take_back_map, survey=Survey.objects.latest("pk").pk, place=place)
+    do(map_files.revert_to_previous_map, survey=Survey.objects.latest("pk").pk, place=place)
     do(map_files.delete_map_file, row=row)

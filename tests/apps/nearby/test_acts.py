@@ -11,7 +11,7 @@ from django.http import Http404
 from mulin.apps.nearby import checks as own_checks
 from mulin.apps.nearby import entry_text
 from mulin.apps.nearby.actions import coming, errands, facilities, marks, reports
-from mulin.apps.nearby.actions.facilities import Facts, version
+from mulin.apps.nearby.actions.facilities import FacilityDetails, compute_facility_version
 from mulin.apps.nearby.models import HomeService, Report
 from mulin.apps.nearby.queries import circle
 from mulin.core.gate import ANONYMOUS
@@ -25,7 +25,7 @@ from tests import town
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
-SHOP = Facts(
+SHOP = FacilityDetails(
     need="market", name="新菜店", place_path="BG/GH/", source="去看过", hours="每天 6点到18点", **town.at(490, -5)
 )
 
@@ -40,16 +40,18 @@ def world() -> World:
 def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
     known = load_walking_map(later(days=days))
     assert known
-    found = circle.nearest(circle.answer(known, pace), known.number["BG/GH/3/"])
+    found = circle.list_nearest_facilities(circle.compute_walking_times(known, pace), known.number["BG/GH/3/"])
     return next((one.minutes for one in found if one.need.code == need and one.facility), None)
 
 
 def told() -> list[str]:
-    return [entry_text.tell(line)[0] for line in load_thread_entries(Thread.objects.get(kind="circle"))]
+    return [
+        entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(Thread.objects.get(kind="circle"))
+    ]
 
 
 def findings() -> list[str]:
-    return [step.what for step in own_checks._facilities() if not isinstance(step, int)]
+    return [step.what for step in own_checks._verify_facilities() if not isinstance(step, int)]
 
 
 def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
@@ -57,10 +59,10 @@ def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
     row = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
     assert facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once") == row
     assert (row.hours, minutes("market")) == ("Mo-Su 06:00-18:00", 1)
-    based_on = version(row)
-    facilities.change_facility(facility=row, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
+    based_on = compute_facility_version(row)
+    facilities.update_facility(facility=row, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
     with pytest.raises(Changed):
-        facilities.change_facility(facility=row, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
+        facilities.update_facility(facility=row, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
     facilities.close_facility(facility=row, by=world.worker, now=later(days=3))
     assert (minutes("market", days=2), minutes("market", days=3)) == (1, 3)
     assert told() == ["地图上多了一处：新菜店", "改了小菜店的登记", "小菜店不在了"]
@@ -82,13 +84,13 @@ def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
         with pytest.raises(Http404):
             facilities.close_facility(facility=shop, by=by, now=NOON)
         with pytest.raises(Http404):
-            marks.mark(kind="closed", points=[(1, 1)], place_path="BG/GH/", source="x", by=by, now=NOON)
+            marks.add_map_correction(kind="closed", points=[(1, 1)], place_path="BG/GH/", source="x", by=by, now=NOON)
 
 
 def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: World) -> None:
     assert minutes("pharmacy", "wheelchair") is None
     stairs = town.at(600, 20)
-    ramp = marks.mark(
+    ramp = marks.add_map_correction(
         kind="ramp",
         points=[(stairs["lon_e7"], stairs["lat_e7"])],
         place_path="BG/GH/",
@@ -97,8 +99,8 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
         now=NOON,
     )
     assert minutes("pharmacy", "wheelchair") == 4
-    marks.unmark(row=ramp, by=world.worker, now=later(days=1))
-    marks.unmark(row=ramp, by=world.worker, now=later(days=1))
+    marks.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
+    marks.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
     assert told() == ["路上标了：台阶边上有坡道", "路上去掉了：台阶边上有坡道"]
 
@@ -106,12 +108,12 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
 def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:
     shop = Facility.objects.get(need="market")
     for _twice in range(2):
-        reports.report(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
-    reports.report(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
+        reports.report_facility_error(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
+    reports.report_facility_error(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
     assert Report.objects.count() == 2
     with pytest.raises(Http404):
-        reports.looked(facility=shop, right=True, by=world.stranger, now=NOON)
-    reports.looked(facility=shop, right=False, by=world.worker, now=later(days=1))
+        reports.record_facility_check(facility=shop, right=True, by=world.stranger, now=NOON)
+    reports.record_facility_check(facility=shop, right=False, by=world.worker, now=later(days=1))
     assert set(Report.objects.values_list("right", "words")) == {(False, "")}
     assert told()[-1] == "去看了桂花菜场，不是这样"
     assert "中午也关门" not in "".join(Entry.objects.values_list("payload", flat=True))
@@ -122,12 +124,12 @@ def test_errands_are_listed_with_their_papers(world: World) -> None:
     errands.add_errand(facility=shop, name="配药", papers="身份证\n医保卡\n", by=world.worker, now=NOON)
     errand = shop.errands.get()
     assert errand.to_bring == ["身份证", "医保卡"]
-    errands.drop_errand(errand=errand, by=world.worker, now=NOON)
+    errands.remove_errand(errand=errand, by=world.worker, now=NOON)
     assert told() == ["卫生服务站可以办：配药", "卫生服务站不再办：配药"]
 
 
 def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: World) -> None:
-    row = coming.offer(
+    row = coming.add_home_service(
         place=Place.objects.get(path="BG/GH/"),
         name="王师傅",
         does="理发",

@@ -7,9 +7,9 @@ import pytest
 from django.core.cache import cache
 
 from mulin.apps.nearby.queries import circle, gates, people
-from mulin.apps.nearby.queries.circle import Answer
-from mulin.apps.nearby.queries.gaps import gaps, lacks
-from mulin.apps.nearby.queries.standing import by_community, reached, within
+from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.queries.gaps import compute_need_shortfalls, find_service_gaps
+from mulin.apps.nearby.queries.standing import compute_community_coverage, compute_coverage, count_reachable_needs
 from mulin.core.places import walking
 from mulin.core.places.walking import load_walking_map
 from tests import town
@@ -19,40 +19,40 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def known() -> Answer:
+def known() -> WalkingTimes:
     """Building 3 with two people; the pharmacy up the stairs lies 125 m away for a bird."""
     cache.clear()
     town.build(build().gh)
     found = load_walking_map(NOON)
     assert found
-    return circle.answer(found, "wheelchair")
+    return circle.compute_walking_times(found, "wheelchair")
 
 
-def test_everybody_is_counted_once(known: Answer) -> None:
-    mine = people.behind(known.ground, NOON)
+def test_everybody_is_counted_once(known: WalkingTimes) -> None:
+    mine = people.count_residents_by_building(known.ground, NOON)
     assert mine.sum() == 2
-    told = {lack.need.code: (lack.people, lack.total) for lack in lacks(known, mine, ["BG/GH/"])}
+    told = {lack.need.code: (lack.people, lack.total) for lack in compute_need_shortfalls(known, mine, ["BG/GH/"])}
     assert told["market"] == (0, 2)
     assert told["pharmacy"] == told["clinic"] == (2, 2)
-    assert {lack.total for lack in lacks(known, mine, ["BG/YX/"])} == {0}
+    assert {lack.total for lack in compute_need_shortfalls(known, mine, ["BG/YX/"])} == {0}
 
 
-def test_a_way_round_the_stairs_would_help_both(known: Answer) -> None:
-    mine = people.behind(known.ground, NOON)
-    (gap,) = gaps(known, mine, ["BG/GH/"], "pharmacy")
+def test_a_way_round_the_stairs_would_help_both(known: WalkingTimes) -> None:
+    mine = people.count_residents_by_building(known.ground, NOON)
+    (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
     assert (gap.part, gap.people, gap.old, gap.nearest, gap.straight_m) == ("BG/GH/", 2, 1, None, 125)
-    gate = gates.try_gate(known, mine, gap, "pharmacy")
+    gate = gates.simulate_new_gate(known, mine, gap, "pharmacy")
     assert gate
     assert (gate.people, gate.gains) == (2, 2)
-    (far,) = gaps(known, mine, ["BG/GH/"], "clinic")
-    assert gates.try_gate(known, mine, far, "clinic") is None
+    (far,) = find_service_gaps(known, mine, ["BG/GH/"], "clinic")
+    assert gates.simulate_new_gate(known, mine, far, "clinic") is None
 
 
-def test_what_a_gate_promises_is_what_it_brings(known: Answer) -> None:
+def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
     """The trial and the map with the path drawn on it agree."""
-    mine = people.behind(known.ground, NOON)
-    (gap,) = gaps(known, mine, ["BG/GH/"], "pharmacy")
-    gate = gates.try_gate(known, mine, gap, "pharmacy")
+    mine = people.count_residents_by_building(known.ground, NOON)
+    (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
+    gate = gates.simulate_new_gate(known, mine, gap, "pharmacy")
     assert gate
     ends = [known.ground.doors.take([gate.building]), known.ground.places.take([gate.facility])]
     course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
@@ -62,15 +62,15 @@ def test_what_a_gate_promises_is_what_it_brings(known: Answer) -> None:
     walking.invalidate_walking_map()
     after = load_walking_map(NOON)
     assert after
-    again = circle.answer(after, "wheelchair")
+    again = circle.compute_walking_times(after, "wheelchair")
     served = [need.code for need in after.needs].index("pharmacy")
     assert 0 < again.doors[0][after.number["BG/GH/3/"], served] <= 600
 
 
-def test_needs_for_one_person_are_two_whole_numbers(known: Answer) -> None:
-    mine = people.behind(known.ground, NOON).sum(axis=1)
-    served = within(known)
-    whole = reached(served, mine)
+def test_needs_for_one_person_are_two_whole_numbers(known: WalkingTimes) -> None:
+    mine = people.count_residents_by_building(known.ground, NOON).sum(axis=1)
+    served = count_reachable_needs(known)
+    whole = compute_coverage(served, mine)
     assert (whole.needs, whole.people, whole.text) == (2, 2, "1.0")
-    assert by_community(known, served, mine, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
+    assert compute_community_coverage(known, served, mine, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
     assert np.array_equal(served[mine > 0], [1])

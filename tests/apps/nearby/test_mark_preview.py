@@ -7,7 +7,7 @@ from django.core.cache import cache
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.nearby.rules.points import write_points
+from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core.places.models import Kind, Place, WayEdit
 from tests import town
 from tests.browsers import signed_in
@@ -25,7 +25,7 @@ def worker() -> Client:
 
 
 def send(client: Client, kind: str, *spot: int, seen: str = "no", **more: str):
-    points = write_points([tuple(town.at(*spot).values())])
+    points = format_map_points([tuple(town.at(*spot).values())])
     data = {"community": "GH", "source": "去看过", "points": points, "seen": seen, **more}
     return client.post(reverse("nearby:mark", args=[kind]), data)
 
@@ -62,7 +62,7 @@ def test_a_mark_far_from_any_way_is_refused(worker: Client) -> None:
 
 def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
     house = Place.objects.filter(kind=Kind.BUILDING, lon_e7__isnull=False).earliest("path")
-    point = write_points([(house.lon_e7, house.lat_e7)])
+    point = format_map_points([(house.lon_e7, house.lat_e7)])
     there, said = reverse("nearby:mark", args=["path"]), {"community": "GH", "source": "去看过", "zoom": "same"}
     shown = worker.post(there, {**said, "points": f"{house.code}幢；{point}"})
     assert shown.context["form"]["points"].value() == f"{point}; {point}"
@@ -79,6 +79,6 @@ def test_enter_on_the_map_puts_no_point_into_its_corner(worker: Client) -> None:
 
 
 def test_a_raised_or_circled_digit_is_no_width_of_the_map(worker: Client) -> None:
-    asked = {"at": write_points([tuple(town.at(0, 0).values())])}
+    asked = {"at": format_map_points([tuple(town.at(0, 0).values())])}
     answers = [worker.get(reverse("nearby:map"), {**asked, "half": half}).status_code for half in ("200", "²", "①")]
     assert answers == [200, 404, 404]

@@ -67,7 +67,7 @@ def test_study(town):
     query: buildings_without_a_point
         any     STAFF
     """,
-    buildings_without_a_point=quality.buildings_without_a_point,
+    buildings_without_a_point=quality.list_unplaced_buildings,
 )
 def test_gaps_of_the_map(town):
     return {"building": town.building}

@@ -13,8 +13,8 @@ from django.utils import timezone
 from mulin.apps.nearby import checks, entry_text
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.study import holds, told
-from mulin.apps.nearby.rules.rooms import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, Centre
+from mulin.apps.nearby.queries.study import build_study_context, is_study_proof_valid
+from mulin.apps.nearby.rules.rooms import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, RoomPlanQuestion
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Household, Person
@@ -51,8 +51,8 @@ def world() -> World:
     return made
 
 
-def worked_out(world: World, asked: Centre) -> Study:
-    study = siting.ask_rooms(asked=asked, place=world.gh, by=world.worker, now=NOON)
+def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
+    study = siting.request_room_plan(asked=asked, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.failure) == ("done", "")
@@ -62,7 +62,7 @@ def worked_out(world: World, asked: Centre) -> Study:
 
 @pytest.mark.django_db
 def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> None:
-    study = worked_out(world, Centre(5000, HERE, WISHES))
+    study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
     found = json.loads(study.answer)
     assert found["comers"] >= 240
     assert found["comers"] < 480, "nobody walks an hour to a reading room"
@@ -70,9 +70,9 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
     assert sum(found["area"].values()) <= found["usable"] == 3500
     in_the_hall = {(code, slot) for code, slot, _area, _people in found["open"] if ROOMS[code].share == "hall"}
     assert {("canteen", 0), ("dancing", 2)} <= in_the_hall
-    page = told(study, NOON, everybody=True)
+    page = build_study_context(study, NOON, everybody=True)
     assert len(page["walls"][0]["slots"]) == len(SLOTS)
-    assert [entry_text.tell(line)[0] for line in load_thread_entries(study.thread)][
+    assert [entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(study.thread)][
         1
     ] == "算好了中心里放什么，并且证明没有更好的"
 
@@ -80,7 +80,7 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
 @pytest.mark.django_db
 def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
     wishes = tuple((code, {"clinic": FIRST, "nursery": LEFT_OUT, "reading": WANTED}.get(code, MAY)) for code in ROOMS)
-    found = json.loads(worked_out(world, Centre(200, HERE, wishes)).answer)
+    found = json.loads(worked_out(world, RoomPlanQuestion(200, HERE, wishes)).answer)
     opened = {code for code, *_more in found["open"]}
     assert "clinic" in opened
     assert "nursery" not in opened
@@ -90,11 +90,11 @@ def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
 @pytest.mark.django_db
 def test_what_does_not_fit_is_said_in_words(world: World) -> None:
     with pytest.raises(Refusal):
-        siting.ask_rooms(asked=Centre(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON)
+        siting.request_room_plan(asked=RoomPlanQuestion(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON)
     with pytest.raises(Refusal):
-        siting.ask_rooms(asked=Centre(500, HERE, ()), place=world.gh, by=world.worker, now=NOON)
+        siting.request_room_plan(asked=RoomPlanQuestion(500, HERE, ()), place=world.gh, by=world.worker, now=NOON)
     everything = tuple((code, FIRST) for code in ROOMS)
-    siting.ask_rooms(asked=Centre(200, HERE, everything), place=world.gh, by=world.worker, now=NOON)
+    siting.request_room_plan(asked=RoomPlanQuestion(200, HERE, everything), place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
     assert job
     assert job.refused
@@ -103,11 +103,11 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
 
 @pytest.mark.django_db
 def test_the_night_looks_through_the_plan_again(world: World) -> None:
-    study = worked_out(world, Centre(5000, HERE, WISHES))
-    assert holds(study)
-    assert list(checks._studies()) == [1]
+    study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
+    assert is_study_proof_valid(study)
+    assert list(checks._verify_studies()) == [1]
     Study.objects.update(proof=bytes(study.proof).replace(b'"centre"', b'"elsewhere"'))
-    assert [step.what for step in checks._studies() if not isinstance(step, int)] == [
+    assert [step.what for step in checks._verify_studies() if not isinstance(step, int)] == [
         "选址的证明和台账里的校验码不一致"
     ]
 

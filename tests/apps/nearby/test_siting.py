@@ -16,9 +16,9 @@ from mulin.apps.nearby import checks as own_checks
 from mulin.apps.nearby import entry_text
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.moving import moved
-from mulin.apps.nearby.queries.proof import Task, code, holds, pack
-from mulin.apps.nearby.rules.siting import AIMS, FAR, STEPS, WITHIN, Question
+from mulin.apps.nearby.queries.moving import evaluate_moved_site
+from mulin.apps.nearby.queries.proof import SitingProblem, compute_proof_code, is_siting_proof_valid, pack_siting_proof
+from mulin.apps.nearby.rules.siting import AIMS, FAR, STEPS, WITHIN, SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.jobs.running import run_next_job
 from mulin.core.meetings.actions import create_meeting
@@ -52,9 +52,9 @@ def world() -> World:
     return made
 
 
-def worked_out(world: World, asked: Question) -> Study:
+def worked_out(world: World, asked: SitingQuestion) -> Study:
     """Asked by the worker and done by the job."""
-    study = siting.ask(asked=asked, place=world.gh, by=world.worker, now=NOON)
+    study = siting.request_siting_study(asked=asked, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
     assert job
     assert job.state == "done"
@@ -68,32 +68,32 @@ def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -
     draw = np.random.default_rng(count)
     for _again in range(10):
         seconds, weight = draw.integers(60, 1500, (14, 9)), draw.integers(1, 9, 14)
-        task = Task(aim, count, seconds, weight)
+        task = SitingProblem(aim, count, seconds, weight)
         plan = task.solve()
         every = [
             int(task.compute_objective(seconds[:, list(some)].min(axis=1)[:, None])[0])
             for some in combinations(range(9), count)
         ]
         assert plan.value == min(every)
-        data = pack(task, plan)
-        assert holds(data, code(data))
+        data = pack_siting_proof(task, plan)
+        assert is_siting_proof_valid(data, compute_proof_code(data))
 
 
 def test_a_proof_of_something_else_does_not_hold() -> None:
-    task = Task(STEPS, 1, np.array([[100, 300], [400, 100]]), np.array([1, 5]))
-    data = pack(task, task.solve())
-    assert not holds(data, code(data + b"x"))
-    cheap = pack(Task(STEPS, 1, np.array([[100, 1], [400, 100]]), np.array([1, 5])), task.solve())
-    assert not holds(cheap, code(cheap))
+    task = SitingProblem(STEPS, 1, np.array([[100, 300], [400, 100]]), np.array([1, 5]))
+    data = pack_siting_proof(task, task.solve())
+    assert not is_siting_proof_valid(data, compute_proof_code(data + b"x"))
+    cheap = pack_siting_proof(SitingProblem(STEPS, 1, np.array([[100, 1], [400, 100]]), np.array([1, 5])), task.solve())
+    assert not is_siting_proof_valid(cheap, compute_proof_code(cheap))
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize(("aim", "best"), [(STEPS, "22"), (WITHIN, "22"), (FAR, "22")])
 def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World, aim: str, best: str) -> None:
-    study = worked_out(world, Question("canteen", aim=aim, who="old"))
+    study = worked_out(world, SitingQuestion("canteen", aim=aim, who="old"))
     assert f'"near":"BG/GH/{best}/"' in study.answer
     assert '"proven":true' in study.answer
-    assert [entry_text.tell(line)[0] for line in load_thread_entries(study.thread)] == [
+    assert [entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(study.thread)] == [
         "问了一件事：1 处新的放在哪里好",
         "算好了放在哪里，并且证明没有更好的",
     ]
@@ -101,12 +101,12 @@ def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World,
 
 @pytest.mark.django_db
 def test_what_must_not_be_is_not_and_what_must_be_is(world: World) -> None:
-    without = worked_out(world, Question("canteen", never=("BG/GH/22/",)))
+    without = worked_out(world, SitingQuestion("canteen", never=("BG/GH/22/",)))
     assert '"key":"BG/GH/22/"' not in without.answer
-    both = worked_out(world, Question("canteen", 2, must=("BG/GH/23/",)))
+    both = worked_out(world, SitingQuestion("canteen", 2, must=("BG/GH/23/",)))
     assert '"key":"BG/GH/23/"' in both.answer
     spot = town.at(2500)
-    only = worked_out(world, Question("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",)))
+    only = worked_out(world, SitingQuestion("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",)))
     assert '"choices":1' in only.answer
 
 
@@ -114,22 +114,24 @@ def test_what_must_not_be_is_not_and_what_must_be_is(world: World) -> None:
 @pytest.mark.parametrize(
     "wrong",
     [
-        Question("nothing"),
-        Question("canteen", 0),
-        Question("canteen", aim="cheap"),
-        Question("canteen", must=("a",), never=("a",)),
-        Question("canteen", 2, only=("1,1",)),
+        SitingQuestion("nothing"),
+        SitingQuestion("canteen", 0),
+        SitingQuestion("canteen", aim="cheap"),
+        SitingQuestion("canteen", must=("a",), never=("a",)),
+        SitingQuestion("canteen", 2, only=("1,1",)),
     ],
 )
-def test_what_cannot_be_asked_is_refused_at_once(world: World, wrong: Question) -> None:
+def test_what_cannot_be_asked_is_refused_at_once(world: World, wrong: SitingQuestion) -> None:
     with pytest.raises(Refusal):
-        siting.ask(asked=wrong, place=world.gh, by=world.worker, now=NOON)
+        siting.request_siting_study(asked=wrong, place=world.gh, by=world.worker, now=NOON)
     assert not Study.objects.exists()
 
 
 @pytest.mark.django_db
 def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None:
-    siting.ask(asked=Question("canteen", only=("1300000000,300000000",)), place=world.gh, by=world.worker, now=NOON)
+    siting.request_siting_study(
+        asked=SitingQuestion("canteen", only=("1300000000,300000000",)), place=world.gh, by=world.worker, now=NOON
+    )
     job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.refused) == ("failed", True)
@@ -138,15 +140,15 @@ def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None
 
 @pytest.mark.django_db
 def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None:
-    study = worked_out(world, Question("canteen", who="old"))
+    study = worked_out(world, SitingQuestion("canteen", who="old"))
     number = study.thread.number
     page = reverse("nearby:dossier", args=[number])
     assert client.get(page).status_code == 404
     for by in (world.stranger, ANONYMOUS, world.worker):  # a worker asks; who calls meetings shows
         with pytest.raises(Http404):
-            siting.show(number=number, by=by, now=later(days=1))
+            siting.publish_study(number=number, by=by, now=later(days=1))
     for _twice in range(2):
-        siting.show(number=number, by=world.clerk, now=later(days=1))
+        siting.publish_study(number=number, by=world.clerk, now=later(days=1))
     assert len(load_thread_entries(study.thread)) == 3
     shown = client.get(page, {"check": "1"}).content.decode()
     assert study.code in shown
@@ -155,28 +157,31 @@ def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None
 
 @pytest.mark.django_db
 def test_of_a_handful_of_people_nothing_is_shown(world: World) -> None:
-    study = worked_out(world, Question("canteen", who="age2"))
+    study = worked_out(world, SitingQuestion("canteen", who="age2"))
     with pytest.raises(Refusal):
-        siting.show(number=study.thread.number, by=world.clerk, now=NOON)
+        siting.publish_study(number=study.thread.number, by=world.clerk, now=NOON)
 
 
 @pytest.mark.django_db
 def test_the_same_press_asks_once_and_the_night_finds_a_changed_proof(world: World) -> None:
-    asked = Question("canteen")
-    one, two = (siting.ask(asked=asked, place=world.gh, by=world.worker, now=NOON, key="k") for _twice in range(2))
+    asked = SitingQuestion("canteen")
+    one, two = (
+        siting.request_siting_study(asked=asked, place=world.gh, by=world.worker, now=NOON, key="k")
+        for _twice in range(2)
+    )
     assert one == two
-    siting.work_out(number=one.thread.number, now=NOON)
-    assert siting.work_out(number=one.thread.number, now=later(days=1)).found_at == NOON
-    assert list(own_checks._studies()) == [1]
+    siting.compute_study(number=one.thread.number, now=NOON)
+    assert siting.compute_study(number=one.thread.number, now=later(days=1)).found_at == NOON
+    assert list(own_checks._verify_studies()) == [1]
     Study.objects.update(proof=b"better")
-    assert [step.what for step in own_checks._studies() if not isinstance(step, int)] == [
+    assert [step.what for step in own_checks._verify_studies() if not isinstance(step, int)] == [
         "选址的证明和台账里的校验码不一致"
     ]
 
 
 @pytest.mark.django_db
 def test_a_meeting_takes_it_up_by_its_number(world: World) -> None:
-    study = worked_out(world, Question("canteen"))
+    study = worked_out(world, SitingQuestion("canteen"))
     number = study.thread.number
     client = signed_in("office-1", "office", world.street)
     meeting = create_meeting(title="食堂放哪里", kind="council", place=world.gh, by=world.clerk, now=NOON)
@@ -197,7 +202,7 @@ def test_a_meeting_takes_it_up_by_its_number(world: World) -> None:
 def test_what_moves_away_is_not_counted_on(world: World) -> None:
     canteen = Facility.objects.get(need="canteen")
     stays, gone = (
-        json.loads(worked_out(world, Question("canteen", who="old", gone=some)).answer)
+        json.loads(worked_out(world, SitingQuestion("canteen", who="old", gone=some)).answer)
         for some in ((), (str(canteen.uuid),))
     )
     assert stays["before"] == gone["before"], "today it is still there"
@@ -207,20 +212,20 @@ def test_what_moves_away_is_not_counted_on(world: World) -> None:
 
 @pytest.mark.django_db
 def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: World) -> None:
-    study, known = worked_out(world, Question("canteen", who="old")), walking.load_walking_map(NOON)
+    study, known = worked_out(world, SitingQuestion("canteen", who="old")), walking.load_walking_map(NOON)
     assert known
     at = town.at(1300)
     spot = at["lon_e7"], at["lat_e7"]
-    asked = worked_out(world, Question("canteen", who="old", only=(f"{spot[0]},{spot[1]}",)))
-    assert moved(known, study, 0, spot, NOON) == json.loads(asked.answer)["after"]
-    assert moved(known, study, 0, (1300000000, 300000000), NOON) is None
+    asked = worked_out(world, SitingQuestion("canteen", who="old", only=(f"{spot[0]},{spot[1]}",)))
+    assert evaluate_moved_site(known, study, 0, spot, NOON) == json.loads(asked.answer)["after"]
+    assert evaluate_moved_site(known, study, 0, (1300000000, 300000000), NOON) is None
     own = tuple(json.loads(study.answer)["sites"][0]["at"])
-    assert moved(known, study, 0, own, NOON) == json.loads(study.answer)["after"]
+    assert evaluate_moved_site(known, study, 0, own, NOON) == json.loads(study.answer)["after"]
 
 
 @pytest.mark.django_db
 def test_the_map_is_a_button_that_moves_a_site(world: World) -> None:
-    study = worked_out(world, Question("canteen", who="old"))
+    study = worked_out(world, SitingQuestion("canteen", who="old"))
     client = signed_in("office-1", "office", world.street)
     there = reverse("nearby:study_try", args=[study.thread.number, 1])
     assert "放在您点的地方" in client.get(there, {"spot560.x": "280", "spot560.y": "280"}).content.decode()

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import date
 
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.rules import editions
-from mulin.apps.press.rules.blocks import Count, Paragraph
-from mulin.apps.press.rules.composing import HEADS, Copy
+from mulin.apps.press.rules.blocks import LiveFigure, Paragraph
+from mulin.apps.press.rules.composing import CHECK_CODE_KEY, ComposedPiece
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core import news
 from tests.apps.press.test_writing import out
@@ -17,7 +17,12 @@ from tests.world import NOON, World, later
 
 def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
     number = a_matter(world, "灯坏了", Speaker(person=world.wang))
-    out(world, Wording("灯亮了", (Paragraph(f"见{number}。"), Count("delivered", "BG/", "2026-03-01", "2026-03-31"))))
+    out(
+        world,
+        ArticleContent(
+            "灯亮了", (Paragraph(f"见{number}。"), LiveFigure("delivered", "BG/", "2026-03-01", "2026-03-31"))
+        ),
+    )
     delivered(world, number, number, solved=False)
     text = next(
         piece.text
@@ -30,9 +35,9 @@ def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
 
 def test_no_check_code_is_read_aloud() -> None:
     pieces = [
-        Copy(key=HEADS, section="", title="留着有用", text=("3月1日的是：MGSW-HEM3-20E7。",)),
-        Copy(key=news.THANKS, section="", title="谁帮了忙？", text=("一共2次。", "末尾是03fa77c1e09b42d5。")),
+        ComposedPiece(key=CHECK_CODE_KEY, section="", title="留着有用", text=("3月1日的是：MGSW-HEM3-20E7。",)),
+        ComposedPiece(key=news.THANKS, section="", title="谁帮了忙？", text=("一共2次。", "末尾是03fa77c1e09b42d5。")),
     ]
-    assert editions.script("睦邻", 1, date(2026, 3, 2), pieces).split("\n\n")[1:-1] == [
+    assert editions.format_read_aloud_script("睦邻", 1, date(2026, 3, 2), pieces).split("\n\n")[1:-1] == [
         "【1，约10秒】\n谁帮了忙？\n一共两次。\n（停一停）"
     ]

@@ -12,10 +12,10 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.press.actions import signs
-from mulin.apps.press.actions.identity import choose
+from mulin.apps.press.actions.identity import choose_logo
 from mulin.apps.press.models import Identity
-from mulin.apps.press.paper.kit import parcel
-from mulin.apps.press.queries.signs import Spot
+from mulin.apps.press.paper.kit import build_print_shop_kit
+from mulin.apps.press.queries.signs import SignPosition
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
@@ -30,7 +30,7 @@ CHOICES = {"name": "桂花新村社区", "name_en": "Guihua Xincun Community", "
 
 
 def chosen(world: World, **changes: object) -> Identity:
-    return choose(place=world.gh, by=world.clerk, now=NOON, **{**CHOICES, **changes})  # type: ignore[arg-type]
+    return choose_logo(place=world.gh, by=world.clerk, now=NOON, **{**CHOICES, **changes})  # type: ignore[arg-type]
 
 
 def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
@@ -51,7 +51,7 @@ def test_who_saw_an_older_face_is_told(world: World) -> None:
 
 def test_only_who_publishes_there_chooses_and_only_what_can_be(world: World) -> None:
     with pytest.raises(Http404):
-        choose(place=world.gh, by=world.worker, now=NOON, **CHOICES)  # type: ignore[arg-type]
+        choose_logo(place=world.gh, by=world.worker, now=NOON, **CHOICES)  # type: ignore[arg-type]
     with pytest.raises(Refusal, match="图案"):
         chosen(world, motif="cat")
 
@@ -60,18 +60,20 @@ def test_no_two_communities_can_be_taken_for_each_other(world: World) -> None:
     chosen(world)
     other = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="桂花新村社区已经用了"):
-        choose(**{**other, "hue": 85})  # type: ignore[arg-type]
-    choose(**{**other, "hue": 200})  # type: ignore[arg-type]
-    choose(**{**other, "motif": "tea"})  # type: ignore[arg-type]
+        choose_logo(**{**other, "hue": 85})  # type: ignore[arg-type]
+    choose_logo(**{**other, "hue": 200})  # type: ignore[arg-type]
+    choose_logo(**{**other, "motif": "tea"})  # type: ignore[arg-type]
 
 
 @pytest.mark.once
 def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
     town.build(world.gh)
     chosen(world)
-    spot = Spot(*town.at(700).values(), 90)
-    signs.plan(place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON)
-    with zipfile.ZipFile(io.BytesIO(parcel(world.gh, "http://mulin.example/", NOON))) as opened:
+    spot = SignPosition(*town.at(700).values(), 90)
+    signs.plan_street_sign(
+        place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON
+    )
+    with zipfile.ZipFile(io.BytesIO(build_print_shop_kit(world.gh, "http://mulin.example/", NOON))) as opened:
         names = opened.namelist()
         assert {"README.txt", "logo.pdf", "paper.pdf", "wall.pdf", "web/theme.css", "web/favicon.svg"} <= set(names)
         assert {"wall/door-01.svg", "house/001.svg", "stairs/02.svg", "street/post-01.svg", "street.pdf"} <= set(names)

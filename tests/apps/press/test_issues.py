@@ -16,12 +16,12 @@ from django.urls import reverse
 from PIL import Image
 
 from mulin.apps.press.actions import issues, photos, printing, reviewing, writing
-from mulin.apps.press.actions.issues import Shape
-from mulin.apps.press.actions.photos import Taken
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.issues import IssueSettings
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Issue, Photo, Slot
 from mulin.apps.press.rules.blocks import Heading, Paragraph, Picture
-from mulin.apps.press.rules.composing import Edit
+from mulin.apps.press.rules.composing import PieceEdit
 from mulin.core.jobs.models import Job
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks
@@ -33,24 +33,24 @@ from mulin.engines.typeset.newspaper import without
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
-SHAPE = Shape(name="桂花报", day=to_local_date(NOON), pages=2)
+SHAPE = IssueSettings(name="桂花报", day=to_local_date(NOON), pages=2)
 SAID = "三幢的灯坏了两个月，昨天换好了。物业的人爬上去看了三回，才找到是哪一根线。"
 
 
 def published(world: World, title: str, text: str = SAID * 6, **more: object) -> str:
-    said = Wording(title, (Paragraph(text), Heading("后来"), Paragraph(SAID)), **more)
-    row = writing.begin(said=said, place=world.gh, by=world.worker, now=NOON)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
-    return f"article:{reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}"
+    said = ArticleContent(title, (Paragraph(text), Heading("后来"), Paragraph(SAID)), **more)
+    row = writing.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return f"article:{reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}"
 
 
-def begun(world: World, shape: Shape = SHAPE) -> Issue:
-    return issues.begin(place=world.gh, shape=shape, by=world.clerk, now=later(days=1), key="begin")
+def begun(world: World, shape: IssueSettings = SHAPE) -> Issue:
+    return issues.create_issue(place=world.gh, shape=shape, by=world.clerk, now=later(days=1), key="begin")
 
 
 def laid(issue: Issue) -> Issue:
     issue.refresh_from_db()
-    assert issues.lay_out(uuid=issue.uuid, version=issue.version, now=later(days=1))
+    assert issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=later(days=1))
     issue.refresh_from_db()
     return issue
 
@@ -59,9 +59,11 @@ def slot(issue: Issue, key: str) -> Slot:
     return Slot.objects.get(issue=issue, key=key)
 
 
-def change(world: World, issue: Issue, key: str, edit: Edit, version: int = 1) -> Slot:
+def change(world: World, issue: Issue, key: str, edit: PieceEdit, version: int = 1) -> Slot:
     row = slot(issue, key)
-    return issues.change(uuid=issue.uuid, slot=row.uuid, edit=edit, version=version, by=world.clerk, now=later(days=1))
+    return issues.update_issue_slot(
+        uuid=issue.uuid, slot=row.uuid, edit=edit, version=version, by=world.clerk, now=later(days=1)
+    )
 
 
 def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World) -> None:
@@ -76,7 +78,7 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
     assert paper.sha256 == seen, "printed is what was looked at"
     assert seen in Entry.objects.get(verb="issue_printed").payload
     with pytest.raises(Refusal, match="已经出版"):
-        change(world, issue, keys[0], Edit(out=True))
+        change(world, issue, keys[0], PieceEdit(out=True))
     assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
     (Path(settings.MEDIA_ROOT) / paper.path).write_bytes(b"%PDF- other %%EOF")
     paper.sha256 = "0" * 64
@@ -87,13 +89,13 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
 def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
     one, two = published(world, "楼道灯亮了"), published(world, "水管换了新的")
     issue = begun(world)
-    change(world, issue, one, Edit(title="灯亮了，夜里不怕了"))
-    change(world, issue, two, Edit(weight=9))
+    change(world, issue, one, PieceEdit(title="灯亮了，夜里不怕了"))
+    change(world, issue, two, PieceEdit(weight=9))
     with pytest.raises(Changed, match="有人改过"):
-        change(world, issue, one, Edit(title="另一个标题"), version=1)
+        change(world, issue, one, PieceEdit(title="另一个标题"), version=1)
     assert (slot(issue, one).title, slot(issue, two).weight) == ("灯亮了，夜里不怕了", 9)
     seen = laid(issue)
-    change(world, issue, two, Edit(weight=8), version=2)
+    change(world, issue, two, PieceEdit(weight=8), version=2)
     with pytest.raises(Changed, match="看过以后"):
         printing.print_issue(uuid=issue.uuid, version=seen.version, by=world.clerk, now=later(days=2))
     assert Job.objects.filter(kind=issues.JOB).count() == 3
@@ -102,16 +104,16 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
 def test_a_late_job_lays_nothing_over_a_newer_decision(world: World) -> None:
     key = published(world, "楼道灯亮了")
     issue = begun(world)
-    change(world, issue, key, Edit(title="新标题"))
-    assert not issues.lay_out(uuid=issue.uuid, version=1, now=later(days=1))
+    change(world, issue, key, PieceEdit(title="新标题"))
+    assert not issues.lay_out_issue(uuid=issue.uuid, version=1, now=later(days=1))
     assert laid(issue).pieces[0].title == "新标题"
 
 
 def test_forty_pieces_for_two_pages_each_dropped_one_says_why(world: World) -> None:
     keys = [published(world, f"第{number}件事办好了") for number in range(40)]
     issue = begun(world)
-    change(world, issue, keys[7], Edit(must=True, page=2))
-    change(world, issue, keys[8], Edit(out=True))
+    change(world, issue, keys[7], PieceEdit(must=True, page=2))
+    change(world, issue, keys[8], PieceEdit(out=True))
     laid(issue)
     assert slot(issue, keys[7]).stands == 2
     assert slot(issue, keys[8]).stands is None
@@ -142,31 +144,37 @@ def test_an_article_withdrawn_after_printing_is_put_right_on_the_web(world: Worl
     assert Client().get(address).status_code == 404
     printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     article = writing.Article.objects.get(thread__number=key.removeprefix("article:"))
-    reviewing.withdraw(uuid=article.uuid, why="灯其实没有修好", by=world.clerk, now=later(days=3))
-    printing.correct(uuid=issue.uuid, key=other, text="是四幢，不是三幢", by=world.clerk, now=later(days=3))
+    reviewing.withdraw_article(uuid=article.uuid, why="灯其实没有修好", by=world.clerk, now=later(days=3))
+    printing.add_issue_correction(
+        uuid=issue.uuid, key=other, text="是四幢，不是三幢", by=world.clerk, now=later(days=3)
+    )
     page = Client().get(address).content.decode()
     assert "灯其实没有修好" in page
     assert "是四幢，不是三幢" in page
     assert "楼道灯亮了" in page
-    following = issues.begin(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=4))
+    following = issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=4))
     assert "是四幢，不是三幢" in slot(following, "corrections").offered_text
 
 
 def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> None:
-    row = writing.begin(said=Wording("楼道灯亮了", (Paragraph(SAID * 6),)), place=world.gh, by=world.worker, now=NOON)
-    taken = Taken("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
-    shot = photos.add(uuid=row.uuid, data=photo("red", (900, 600)), taken=taken, by=world.worker, now=NOON)
-    said = Wording("楼道灯亮了", (Picture(shot.number), Paragraph(SAID * 6)))
-    writing.save(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON)
+    row = writing.create_article(
+        said=ArticleContent("楼道灯亮了", (Paragraph(SAID * 6),)), place=world.gh, by=world.worker, now=NOON
+    )
+    taken = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
+    shot = photos.add_article_photo(
+        uuid=row.uuid, data=photo("red", (900, 600)), taken=taken, by=world.worker, now=NOON
+    )
+    said = ArticleContent("楼道灯亮了", (Picture(shot.number), Paragraph(SAID * 6)))
+    writing.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     issue = laid(begun(world))
     printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     page = "/newspaper/GH/1/"
     assert taken.alt in Client().get(page).content.decode()
     assert reds(issue) > 0
     old = issue.outputs.get(kind="paper").file
-    coming = laid(issues.begin(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=3), since=NOON))
+    coming = laid(issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=3), since=NOON))
 
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
 
@@ -224,8 +232,8 @@ def test_every_edition_says_what_the_paper_says(world: World) -> None:
 def test_only_those_who_publish_there_make_a_newspaper(world: World) -> None:
     for somebody in (world.worker, world.stranger, world.unit):
         with pytest.raises(Http404):
-            issues.begin(place=world.gh, shape=SHAPE, by=somebody, now=NOON)
+            issues.create_issue(place=world.gh, shape=SHAPE, by=somebody, now=NOON)
     issue = begun(world)
     assert begun(world) == issue
     with pytest.raises(Refusal, match="上一期"):
-        issues.begin(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=1))
+        issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=1))

@@ -14,10 +14,10 @@ from hypothesis import strategies as st
 from mulin import canon
 from mulin.apps.press.rules import method_file as files
 from mulin.apps.press.rules import methods as rules
-from mulin.apps.press.rules.methods import Card
+from mulin.apps.press.rules.methods import MethodCard
 from mulin.core.refusals import Refusal
 
-HEARING = Card(
+HEARING = MethodCard(
     title="居民听证会",
     problem="改造方案贴出来才知道，意见没有地方说。",
     steps=("方案先贴十天", "每幢楼推一位代表", "一条一条听", "每条意见写明采纳没有"),
@@ -33,28 +33,34 @@ DAY = date(2026, 11, 24)
 A, B = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 
 
-def sent(**changes: Any) -> list[files.Sent]:
-    copy = files.Sent(
-        B, 2, A, "百果街道银杏里社区", THREE, HEARING, (files.Figure("hearings", "听证会", "3 场", "2026-11-24"),)
+def sent(**changes: Any) -> list[files.ExportedMethod]:
+    copy = files.ExportedMethod(
+        B,
+        2,
+        A,
+        "百果街道银杏里社区",
+        THREE,
+        HEARING,
+        (files.ExportedFigure("hearings", "听证会", "3 场", "2026-11-24"),),
     )
-    return [replace(copy, **changes), files.Sent(A, 1, "", "百果街道桂花新村社区", HEARING)]
+    return [replace(copy, **changes), files.ExportedMethod(A, 1, "", "百果街道桂花新村社区", HEARING)]
 
 
 def test_a_card_says_everything_that_is_missing_at_once() -> None:
     with pytest.raises(Refusal) as said:
-        rules.check(replace(HEARING, problem=" ", steps=("贴", ""), cost="钱" * 301))
+        rules.require_valid_card(replace(HEARING, problem=" ", steps=("贴", ""), cost="钱" * 301))
     assert all(part in str(said.value) for part in ("为了什么", "第 2 步是空的", "最多 300 个字"))
-    rules.check(HEARING)
+    rules.require_valid_card(HEARING)
 
 
 def test_a_copy_stands_beside_its_original_step_by_step() -> None:
-    changed = [tuple(one) for one in rules.compare(HEARING, THREE) if not one.same]
+    changed = [tuple(one) for one in rules.compare_method_cards(HEARING, THREE) if not one.same]
     assert changed == [("第 2 步", "每幢楼推一位代表", "请有权的人到场"), ("原第 3 步", "一条一条听", "")]
 
 
 @given(st.lists(st.sampled_from("abcd"), max_size=6), st.lists(st.sampled_from("abcd"), max_size=6))
 def test_no_step_is_lost_beside_another(old: list[str], new: list[str]) -> None:
-    beside = rules.compare(replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new)))
+    beside = rules.compare_method_cards(replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new)))
     steps = beside[:-2]
     assert [one.before for one in steps if one.before] == old
     assert [one.after for one in steps if one.after] == new
@@ -63,24 +69,24 @@ def test_no_step_is_lost_beside_another(old: list[str], new: list[str]) -> None:
 @given(st.lists(st.integers(-1, 6), max_size=8))
 def test_a_tree_shows_every_card_once_below_the_one_it_came_from(above: list[int]) -> None:
     came_from = {str(n): str(one) if 0 <= one < n else "" for n, one in enumerate(above)}
-    shown = rules.tree(came_from)
+    shown = rules.flatten_copy_tree(came_from)
     assert sorted(name for _depth, name in shown) == sorted(came_from)
-    assert all(depth == len(rules.line(name, came_from)) - 1 for depth, name in shown)
+    assert all(depth == len(rules.list_method_ancestry(name, came_from)) - 1 for depth, name in shown)
 
 
 def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
-    assert rules.step("withdrawn", "method_shown") == "shown"
+    assert rules.compute_next_method_state("withdrawn", "method_shown") == "shown"
     with pytest.raises(Refusal):
-        rules.step("shown", "method_written")
+        rules.compute_next_method_state("shown", "method_written")
 
 
 def test_a_file_brings_back_what_was_sent() -> None:
-    assert files.opened(files.write(sent(), made=DAY)) == sent()
+    assert files.parse_method_file(files.dump_method_file(sent(), made=DAY)) == sent()
 
 
 def sealed(change: Any) -> bytes:
     """A file that was changed and sealed again, as another program would make it."""
-    whole = json.loads(files.write(sent(), made=DAY))
+    whole = json.loads(files.dump_method_file(sent(), made=DAY))
     del whole["code"]
     change(whole)
     return json.dumps(whole | {"code": canon.code(canon.dumps(whole))}).encode()
@@ -97,8 +103,8 @@ def first(**changes: Any) -> Any:
         (b"[" * 100_000, "不是工作法的文件"),
         (b'{"format":"mulin.method"}', "不是工作法的文件"),
         (b"[]", "不是工作法的文件"),
-        (b" " * (files.LARGEST + 1), "太大"),
-        (files.write(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被人改过"),
+        (b" " * (files.MAX_FILE_BYTES + 1), "太大"),
+        (files.dump_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被人改过"),
         (sealed(lambda whole: whole.update(version=2)), "先升级"),
         (sealed(lambda whole: whole.update(cards=[])), "没有工作法"),
         (sealed(lambda whole: whole.update(cards=whole["cards"][:1])), "从哪里学来的对不上"),
@@ -116,4 +122,4 @@ def first(**changes: Any) -> Any:
 )
 def test_what_cannot_be_used_is_refused_in_words(data: bytes, why: str) -> None:
     with pytest.raises(Refusal, match=why):
-        files.opened(data)
+        files.parse_method_file(data)

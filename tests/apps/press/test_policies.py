@@ -26,7 +26,7 @@ from tests.access.town import NOW
     may: press.publish
         any         secretary office system
     """,
-    drafts=lambda viewer: drafts.of_state(viewer, "draft"),
+    drafts=lambda viewer: drafts.list_articles_in_state(viewer, "draft"),
 )
 def test_article(town):
     return {state: town.make(Article, state=state) for state in State.values}
@@ -45,7 +45,7 @@ def test_article(town):
     may: press.publish
         any                     secretary office system
     """,
-    at_desk=issues.at_desk,
+    at_desk=issues.list_editable_issues,
 )
 def test_issue(town):
     return {
@@ -86,8 +86,8 @@ def test_permit(town):
     may: press.publish
         any         secretary office system
     """,
-    shown=methods.shown,
-    own=methods.own,
+    shown=methods.list_published_methods,
+    own=methods.list_editable_methods,
 )
 def test_method_card(town):
     return {state: town.make(Method, state=state) for state in ("draft", "shown", "withdrawn")}

@@ -9,9 +9,9 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.press.actions import praising, reviewing, writing
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Article, Praise, State
-from mulin.apps.press.queries.articles import published
+from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
@@ -21,12 +21,12 @@ from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
 from tests.world import NOON, World
 
-SAID = Wording("李志强扫了一冬的雪", (Paragraph("李志强天不亮就下楼扫雪。"),), section="善举")
+SAID = ArticleContent("李志强扫了一冬的雪", (Paragraph("李志强天不亮就下楼扫雪。"),), section="善举")
 
 
 @pytest.fixture
 def voice(world: World) -> str:
-    slip = intake.record(
+    slip = intake.record_voice(
         by=world.worker, now=NOON, words="老李真好", channel="counter", place=world.door, speaker=Speaker(name="王")
     )
     return slip.voice.thread.number
@@ -34,7 +34,7 @@ def voice(world: World) -> str:
 
 @pytest.fixture
 def draft(world: World, voice: str) -> Article:
-    return praising.propose(voice=voice, person=world.li, said=SAID, by=world.worker, now=NOON)
+    return praising.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.worker, now=NOON)
 
 
 def asked(world: World) -> bool:
@@ -44,24 +44,24 @@ def asked(world: World) -> bool:
 def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) -> None:
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="还没有同意"):
-        reviewing.send(uuid=draft.uuid, by=world.worker, now=NOON)
+        reviewing.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不能和别的文章互相改"):
-        writing.save(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
+        writing.update_article_draft(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
     assert asked(world)
-    praising.agree(uuid=draft.uuid, by=world.worker, now=NOON)
+    praising.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     assert not asked(world)
-    reviewing.send(uuid=draft.uuid, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您本人"):
-        reviewing.approve(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
-    reviewing.approve(uuid=draft.uuid, by=world.clerk, now=NOON)
-    assert published("BG/GH/", NOON).get().kind == "praise"
+        reviewing.approve_article(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
+    reviewing.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON)
+    assert list_published_articles("BG/GH/", NOON).get().kind == "praise"
 
 
 @pytest.mark.parametrize(("days", "ends"), [(0, State.WITHDRAWN), (2, State.DROPPED)])
 def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, ends: str) -> None:
-    praising.agree(uuid=draft.uuid, by=world.worker, now=NOON)
-    reviewing.send(uuid=draft.uuid, by=world.worker, now=NOON)
-    reviewing.approve(uuid=draft.uuid, by=world.clerk, now=NOON, on=NOON + timedelta(days=days))
+    praising.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
+    reviewing.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON, on=NOON + timedelta(days=days))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=NOON)
     row = Article.objects.get()
     assert (row.state, row.thread.title) == (ends, "某某扫了一冬的雪")
@@ -71,19 +71,19 @@ def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, en
 
 def test_she_is_not_asked_twice(world: World, voice: str, draft: Article) -> None:
     with pytest.raises(Refusal, match=draft.thread.number):
-        praising.propose(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
-    praising.decline(uuid=draft.uuid, by=world.worker, now=NOON)
+        praising.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+    praising.decline_praise_article(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不愿意登"):
-        praising.propose(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+        praising.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
     with pytest.raises(Http404):
-        praising.propose(voice=voice, person=world.wang, said=SAID, by=world.stranger, now=NOON)
+        praising.create_praise_article(voice=voice, person=world.wang, said=SAID, by=world.stranger, now=NOON)
 
 
 def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, draft: Article) -> None:
     world.li.birth_year = 2018
     world.li.save()
     with pytest.raises(Refusal, match="监护人"):
-        praising.agree(uuid=draft.uuid, by=world.worker, now=NOON)
+        praising.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     part = personal_data.find_personal_data_store("press")
     assert part
     assert part.erase(world.li, world.clerk, NOON).gone == 1

@@ -9,8 +9,8 @@ import pytest
 
 from mulin.apps.press.actions import photos, printing, reviewing, writing
 from mulin.apps.press.models import Article
-from mulin.apps.press.queries.articles import published
-from mulin.apps.press.rules.composing import Edit
+from mulin.apps.press.queries.articles import list_published_articles
+from mulin.apps.press.rules.composing import PieceEdit
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 from mulin.core.records.days import to_local_date
@@ -35,51 +35,55 @@ def other(world: World) -> Viewer:
 
 
 def sent(world: World, kind: str) -> Article:
-    return reviewing.send(uuid=begun(world, replace(SAID, kind=kind)).uuid, by=world.worker, now=NOON)
+    return reviewing.submit_article_for_review(
+        uuid=begun(world, replace(SAID, kind=kind)).uuid, by=world.worker, now=NOON
+    )
 
 
 def test_an_urgent_notice_is_reviewed_the_same_day_by_somebody_else(world: World) -> None:
-    row = reviewing.hang(uuid=sent(world, "notice").uuid, by=world.clerk, now=NOON)
-    assert list(published("BG/GH/", NOON)) == [row]
+    row = reviewing.publish_urgent_notice(uuid=sent(world, "notice").uuid, by=world.clerk, now=NOON)
+    assert list(list_published_articles("BG/GH/", NOON)) == [row]
     assert (tasks(world.clerk), tasks(other(world)), wrong()) == ([], TODAY, [])
     with pytest.raises(Refusal, match="要请同事审核"):
-        reviewing.confirm(uuid=row.uuid, by=world.clerk, now=NOON)
-    reviewing.confirm(uuid=row.uuid, by=other(world), now=NOON)
+        reviewing.confirm_published_article(uuid=row.uuid, by=world.clerk, now=NOON)
+    reviewing.confirm_published_article(uuid=row.uuid, by=other(world), now=NOON)
     assert (tasks(other(world)), wrong()) == ([], [])
 
 
 def test_neither_a_story_nor_a_returned_notice_hangs_unreviewed(world: World) -> None:
     with pytest.raises(Refusal, match="只有紧急"):
-        reviewing.hang(uuid=sent(world, "story").uuid, by=world.worker, now=NOON)
-    row = reviewing.give_back(uuid=sent(world, "notice").uuid, note="日子错了", by=world.clerk, now=NOON)
+        reviewing.publish_urgent_notice(uuid=sent(world, "story").uuid, by=world.worker, now=NOON)
+    row = reviewing.return_article_to_writer(uuid=sent(world, "notice").uuid, note="日子错了", by=world.clerk, now=NOON)
     assert [tasks(one)[0][0] for one in (world.worker, world.clerk)] == ["press.returned", "press.review"]
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="退回过"):
-        reviewing.hang(uuid=row.uuid, by=world.worker, now=NOON)
+        reviewing.publish_urgent_notice(uuid=row.uuid, by=world.worker, now=NOON)
 
 
 def test_a_correction_waits_for_somebody_else(world: World) -> None:
     row = out(world)
-    writing.correct(
+    writing.correct_article(
         uuid=row.uuid, said=replace(SAID, title="灯没亮"), correction="没亮", based_on=1, by=world.clerk, now=NOON
     )
     assert tasks(other(world)) == TODAY
     with pytest.raises(Refusal, match="要请同事审核"):
-        reviewing.confirm(uuid=row.uuid, by=world.clerk, now=NOON)
+        reviewing.confirm_published_article(uuid=row.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
     row = sent(world, "story")
-    photos.add(uuid=row.uuid, data=photo(), taken=photos.Taken("灯", "李敏"), by=world.clerk, now=NOON)
+    photos.add_article_photo(
+        uuid=row.uuid, data=photo(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
+    )
     with pytest.raises(Refusal, match="您参与过撰写"):
-        reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON)
+        reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
     row, issue = out(world), paper.begun(world)
-    key, edit = f"article:{row.thread.number}", Edit(text="灯全都亮了。")
+    key, edit = f"article:{row.thread.number}", PieceEdit(text="灯全都亮了。")
     paper.change(world, issue, key, edit)
-    writing.correct(
+    writing.correct_article(
         uuid=row.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
     )
     with pytest.raises(Refusal, match="有了变化"):
@@ -96,6 +100,6 @@ def test_a_rewritten_title_or_deck_holds_120_characters(world: World, name: str)
     row, issue = out(world), paper.begun(world)
     key = f"article:{row.thread.number}"
     with pytest.raises(Refusal, match="最多 120 个字"):
-        paper.change(world, issue, key, Edit(**{name: "灯" * 121}))
-    paper.change(world, issue, key, Edit(**{name: "灯" * 120}))
+        paper.change(world, issue, key, PieceEdit(**{name: "灯" * 121}))
+    paper.change(world, issue, key, PieceEdit(**{name: "灯" * 120}))
     assert getattr(issue.slots.get(key=key), name) == "灯" * 120

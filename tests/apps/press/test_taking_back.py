@@ -20,10 +20,10 @@ def test_it_leaves_the_web_and_comes_out_again_under_its_number(world: World) ->
     paper = printing.print_issue(version=proof.version, **how).outputs.get(kind="paper").file
     assert Client().get("/newspaper/GH/1/").status_code == 200
     with pytest.raises(Http404):
-        printing.take_back(**how | {"by": world.worker})
+        printing.unpublish_issue(**how | {"by": world.worker})
     with pytest.raises(Refusal, match="十分钟"):
-        printing.take_back(**how | {"now": later(days=2, minutes=10)})
-    back = printing.take_back(**how)
+        printing.unpublish_issue(**how | {"now": later(days=2, minutes=10)})
+    back = printing.unpublish_issue(**how)
     assert Client().get("/newspaper/GH/1/").status_code == 404
     assert not list(checks.run_integrity_checks())
     with pytest.raises(Changed):
@@ -31,6 +31,6 @@ def test_it_leaves_the_web_and_comes_out_again_under_its_number(world: World) ->
     again = printing.print_issue(version=back.version, **how)
     assert (again.number, again.outputs.get(kind="paper").file.sha256) == (1, paper.sha256)
     assert not list(checks.run_integrity_checks())
-    issues.begin(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=2))
+    issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=2))
     with pytest.raises(Refusal, match="下一期"):
-        printing.take_back(**how)
+        printing.unpublish_issue(**how)

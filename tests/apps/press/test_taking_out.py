@@ -11,8 +11,8 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.press.actions import issues, photos, printing, reviewing, taking_out, writing
-from mulin.apps.press.actions.photos import Taken
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Issue, Photo, Revision
 from mulin.apps.press.rules.blocks import Paragraph, Picture
 from mulin.apps.timebank.actions import claims
@@ -45,14 +45,14 @@ def on_paper(issue: Issue) -> list[str]:
 
 
 def pictured(world: World) -> str:
-    said = Wording("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
-    row = writing.begin(said=said, place=world.gh, by=world.worker, now=NOON)
+    said = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
+    row = writing.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
     adding = {"uuid": row.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="哪几位"):
-        photos.add(taken=Taken("笑得真开心", "李敏", Photo.People.AGREED), **adding)
-    photos.add(taken=Taken("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **adding)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
-    return f"/news/{reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}/"
+        photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **adding)
+    photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **adding)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return f"/news/{reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}/"
 
 
 def test_caption_and_name_leave_every_edition(world: World) -> None:
@@ -82,15 +82,15 @@ def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> No
     assert not list(checks.run_integrity_checks())
     pages = Job.objects.get(kind=taking_out.JOB).asked["pages"]
     for _again in range(2):
-        taking_out.reprint(uuid=issue.uuid, pages=pages, now=later(days=4))
+        taking_out.reprint_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
     assert (issue.outputs.count(), issue.pictures.count()) == (2, 2)
 
 
 def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(hours=30))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     issue = begun(world)
-    issues.lay_out(uuid=issue.uuid, version=1, now=later(days=2))
+    issues.lay_out_issue(uuid=issue.uuid, version=1, now=later(days=2))
     printing.print_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
     assert all("李志强" in text for text in on_paper(issue))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=later(days=4))
@@ -114,9 +114,9 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     number = heard(world).voice.thread.number
     opened(world, number)
     how: dict[str, Any] = {"number": number, "by": world.unit, "now": later(hours=2)}
-    answering.promise(what="换灯", due=date(2026, 3, 9), **how)
+    answering.make_commitment(what="换灯", due=date(2026, 3, 9), **how)
     shot = answering.Photo(photo("red", (900, 600)), "邻居在新灯下")
-    answering.deliver(commitment=Commitment.objects.get().uuid, text="换好了", photos=[shot], **how)
+    answering.deliver_commitment(commitment=Commitment.objects.get().uuid, text="换好了", photos=[shot], **how)
     issue = begun(world)
     Issue.objects.update(site="https://mulin.example")
     issue = laid(issue)

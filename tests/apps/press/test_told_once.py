@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from mulin.apps.press.rules.composing import Edit, told_once
+from mulin.apps.press.rules.composing import PieceEdit, drop_duplicate_stories
 from mulin.core.news import Story
 
 LAMP = Story(key="matter:GH-1", number="GH-1", section="", title="灯", text=("修好了。" * 20,), weight=8)
@@ -13,15 +13,15 @@ STORY = Story(key="article:GH-3", number="GH-3", section="", title="灯亮了", 
 
 
 def test_an_article_stands_for_the_matter_and_its_meeting() -> None:
-    assert told_once([LAMP, TALK, STORY], {})[1] == {LAMP.key: "灯亮了", TALK.key: "灯亮了"}
+    assert drop_duplicate_stories([LAMP, TALK, STORY], {})[1] == {LAMP.key: "灯亮了", TALK.key: "灯亮了"}
 
 
 def test_an_article_that_is_left_out_or_only_mentions_it_stands_for_nothing() -> None:
-    assert told_once([LAMP, TALK, STORY], {STORY.key: Edit(out=True)})[1] == {TALK.key: "灯"}
-    assert not told_once([LAMP, replace(STORY, text=("GH-1",))], {})[1]
+    assert drop_duplicate_stories([LAMP, TALK, STORY], {STORY.key: PieceEdit(out=True)})[1] == {TALK.key: "灯"}
+    assert not drop_duplicate_stories([LAMP, replace(STORY, text=("GH-1",))], {})[1]
 
 
 def test_a_meeting_on_several_matters_tells_them_and_an_editor_has_the_last_word() -> None:
     both = replace(TALK, about=("GH-1", "GH-4"))
-    assert told_once([LAMP, both], {})[1] == {LAMP.key: "谈灯"}
-    assert not told_once([LAMP, STORY], {LAMP.key: Edit(must=True)})[1]
+    assert drop_duplicate_stories([LAMP, both], {})[1] == {LAMP.key: "谈灯"}
+    assert not drop_duplicate_stories([LAMP, STORY], {LAMP.key: PieceEdit(must=True)})[1]

@@ -6,12 +6,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.press.rules.blocks import Count, Facts, Paragraph, Picture, Points, Quote, dump, load
-from mulin.apps.press.rules.comparing import compare
-from mulin.apps.press.rules.notation import Known, read, write
+from mulin.apps.press.rules.blocks import Facts, LiveFigure, Paragraph, Picture, Points, Quote, dump_blocks, load_blocks
+from mulin.apps.press.rules.comparing import diff_texts
+from mulin.apps.press.rules.notation import MarkupVocabulary, format_article_markup, parse_article_markup
 from mulin.core.refusals import Refusal
 
-KNOWN = Known(
+KNOWN = MarkupVocabulary(
     {"反映人说解决了的事": "solved", "开过的会": "meetings"}, {"桂花新村社区": "BG/GH/", "百果街道": "BG/"}, "BG/GH/"
 )
 SIGNS = st.sampled_from(
@@ -30,29 +30,29 @@ def test_a_page_of_notes_becomes_blocks() -> None:
     【地点】三幢门口
     【数字】反映人说解决了的事，百果街道，2026年11月1日到2026年11月30日
     """
-    assert read(typed, KNOWN) == (
+    assert parse_article_markup(typed, KNOWN) == (
         Paragraph("三幢的灯坏了两个月。"),
         Quote("我晚上敢下楼了。", "王奶奶"),
         Points(("物业买灯", "邻居扶梯子")),
         Picture(1, "灯亮了"),
         Facts((("时间", "星期三下午两点"), ("地点", "三幢门口"))),
-        Count("solved", "BG/", "2026-11-01", "2026-11-30"),
+        LiveFigure("solved", "BG/", "2026-11-01", "2026-11-30"),
     )
 
 
 def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
-    assert read("【数字】开过的会，2026-11-02 到 2026-11-02", KNOWN) == (
-        Count("meetings", "BG/GH/", "2026-11-02", "2026-11-02"),
+    assert parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-02", KNOWN) == (
+        LiveFigure("meetings", "BG/GH/", "2026-11-02", "2026-11-02"),
     )
     with pytest.raises(Refusal, match="从哪天到哪天"):
-        read("【数字】开过的会，2026-11-02 到 2026-11-01", KNOWN)
+        parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-01", KNOWN)
 
 
 @given(st.lists(SIGNS, max_size=30).map("".join))
 def test_what_is_written_back_reads_the_same(typed: str) -> None:
-    blocks = read(typed, KNOWN)
-    assert read(write(blocks, KNOWN), KNOWN) == blocks
-    assert load(dump(blocks)) == blocks
+    blocks = parse_article_markup(typed, KNOWN)
+    assert parse_article_markup(format_article_markup(blocks, KNOWN), KNOWN) == blocks
+    assert load_blocks(dump_blocks(blocks)) == blocks
 
 
 @pytest.mark.parametrize(
@@ -67,12 +67,12 @@ def test_what_is_written_back_reads_the_same(typed: str) -> None:
 )
 def test_a_figure_that_cannot_be_counted_is_refused_in_words(typed: str, why: str) -> None:
     with pytest.raises(Refusal, match=why):
-        read(typed, KNOWN)
+        parse_article_markup(typed, KNOWN)
 
 
 @given(st.lists(SIGNS, max_size=20).map("".join), st.lists(SIGNS, max_size=20).map("".join))
 def test_a_comparison_holds_both_texts_whole(before: str, after: str) -> None:
-    lines = compare(before, after)
+    lines = diff_texts(before, after)
     for wanted, text in (("gone", before), ("new", after)):
         kept = "".join(piece.text for line in lines for piece in line.pieces if piece.kind in {"same", wanted})
         assert kept == "".join(text.splitlines())

@@ -8,12 +8,12 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.press.actions import photos, reviewing, writing
-from mulin.apps.press.actions.photos import Taken
-from mulin.apps.press.actions.writing import Wording
-from mulin.apps.press.forms.articles import CorrectionForm
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.actions.writing import ArticleContent
+from mulin.apps.press.forms.articles import ArticleCorrectionForm
 from mulin.apps.press.models import Article, Photo, State
-from mulin.apps.press.queries.articles import published
-from mulin.apps.press.queries.reading import known
+from mulin.apps.press.queries.articles import list_published_articles
+from mulin.apps.press.queries.reading import build_markup_vocabulary
 from mulin.apps.press.rules.blocks import Paragraph, Picture
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, search
@@ -23,17 +23,17 @@ from mulin.core.refusals import Changed, Refusal
 from tests.world import NOON, World, photo
 
 HOUR = timedelta(hours=1)
-SAID = Wording("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，昨天换好了。"),))
+SAID = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，昨天换好了。"),))
 
 
-def begun(world: World, said: Wording = SAID) -> Article:
-    return writing.begin(said=said, place=world.gh, by=world.worker, now=NOON)
+def begun(world: World, said: ArticleContent = SAID) -> Article:
+    return writing.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
 
 
-def out(world: World, said: Wording = SAID) -> Article:
+def out(world: World, said: ArticleContent = SAID) -> Article:
     row = begun(world, said)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
-    return reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
 
 
 def wrong() -> list[str]:
@@ -42,52 +42,54 @@ def wrong() -> list[str]:
 
 def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None:
     row = begun(world)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        reviewing.approve(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.give_back(uuid=row.uuid, note="请写上是哪一天", by=world.clerk, now=NOON)
-    clearer = Wording("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，三月一日换好了。"),))
-    writing.save(uuid=row.uuid, said=clearer, based_on=1, by=world.clerk, now=NOON)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
+        reviewing.approve_article(uuid=row.uuid, by=world.worker, now=NOON)
+    reviewing.return_article_to_writer(uuid=row.uuid, note="请写上是哪一天", by=world.clerk, now=NOON)
+    clearer = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，三月一日换好了。"),))
+    writing.update_article_draft(uuid=row.uuid, said=clearer, based_on=1, by=world.clerk, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您参与过撰写"):
-        reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON)
-    assert not published("BG/GH/", NOON).exists()
+        reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+    assert not list_published_articles("BG/GH/", NOON).exists()
     assert not wrong()
 
 
 def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> None:
-    row = begun(world, Wording("周五停水", SAID.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3)))
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.approve(uuid=row.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
-    assert reviewing.appear(now=NOON) == 0
-    assert not published("BG/GH/", NOON + HOUR).exists()
-    assert reviewing.appear(now=NOON + HOUR) == 1
-    assert reviewing.appear(now=NOON + HOUR) == 0
-    assert [one.title for one in published("BG/", NOON + HOUR, kinds=["notice"])] == ["周五停水"]
-    assert not published("BG/YX/", NOON + HOUR).exists()
-    assert not published("BG/GH/", NOON + timedelta(days=4)).exists()
+    row = begun(
+        world, ArticleContent("周五停水", SAID.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3))
+    )
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    reviewing.approve_article(uuid=row.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
+    assert reviewing.publish_scheduled_articles(now=NOON) == 0
+    assert not list_published_articles("BG/GH/", NOON + HOUR).exists()
+    assert reviewing.publish_scheduled_articles(now=NOON + HOUR) == 1
+    assert reviewing.publish_scheduled_articles(now=NOON + HOUR) == 0
+    assert [one.title for one in list_published_articles("BG/", NOON + HOUR, kinds=["notice"])] == ["周五停水"]
+    assert not list_published_articles("BG/YX/", NOON + HOUR).exists()
+    assert not list_published_articles("BG/GH/", NOON + timedelta(days=4)).exists()
     assert not wrong()
 
 
 def test_the_second_of_two_editors_is_told_and_overwrites_nothing(world: World) -> None:
     row = begun(world)
-    mine, hers = (Wording("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
-    writing.save(uuid=row.uuid, said=hers, based_on=1, by=world.colleague, now=NOON)
+    mine, hers = (ArticleContent("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
+    writing.update_article_draft(uuid=row.uuid, said=hers, based_on=1, by=world.colleague, now=NOON)
     with pytest.raises(Changed):
-        writing.save(uuid=row.uuid, said=mine, based_on=1, by=world.worker, now=NOON)
-    writing.save(uuid=row.uuid, said=mine, based_on=2, by=world.worker, now=NOON)
+        writing.update_article_draft(uuid=row.uuid, said=mine, based_on=1, by=world.worker, now=NOON)
+    writing.update_article_draft(uuid=row.uuid, said=mine, based_on=2, by=world.worker, now=NOON)
     assert [one.number for one in row.revisions.order_by("number")] == [1, 2, 3]
 
 
 def test_what_is_published_changes_only_in_the_open(world: World) -> None:
     row = out(world)
-    right = Wording("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
+    right = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
     with pytest.raises(Refusal):
-        writing.save(uuid=row.uuid, said=right, based_on=1, by=world.worker, now=NOON)
+        writing.update_article_draft(uuid=row.uuid, said=right, based_on=1, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="更正了什么"):
-        writing.correct(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
+        writing.correct_article(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
     why = "灯坏了三个月，不是两个月。"
-    writing.correct(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
+    writing.correct_article(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
     assert search.filter_by_search(Article.objects.all(), "article", "三个月").get() == row
     assert not search.filter_by_search(Article.objects.all(), "article", "两个月").exists()
     assert not wrong()
@@ -97,28 +99,32 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
 
 def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> None:
     row = out(world)
-    reviewing.withdraw(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
-    assert not published("", NOON).exists()
+    reviewing.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+    assert not list_published_articles("", NOON).exists()
     assert not search.filter_by_search(Article.objects.all(), "article", "楼道灯").exists()
     with pytest.raises(Refusal):
-        reviewing.withdraw(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+        reviewing.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     assert not wrong()
 
 
 def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
     row = begun(world)
-    taken = Taken("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
+    taken = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
     with pytest.raises(Refusal, match="都同意"):
-        photos.add(uuid=row.uuid, data=photo(), taken=Taken("x", "y", shown=[world.wang]), by=world.worker, now=NOON)
-    kept = photos.add(uuid=row.uuid, data=photo(), taken=taken, by=world.worker, now=NOON)
-    said = Wording("楼道灯亮了", (*SAID.blocks, Picture(kept.number, "灯亮了")))
-    writing.save(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
-    reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.approve(uuid=row.uuid, by=world.clerk, now=NOON)
+        photos.add_article_photo(
+            uuid=row.uuid, data=photo(), taken=PhotoDetails("x", "y", shown=[world.wang]), by=world.worker, now=NOON
+        )
+    kept = photos.add_article_photo(uuid=row.uuid, data=photo(), taken=taken, by=world.worker, now=NOON)
+    said = ArticleContent("楼道灯亮了", (*SAID.blocks, Picture(kept.number, "灯亮了")))
+    writing.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
+    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON + HOUR)
     assert not Photo.objects.exists()
     assert not Attachment.objects.exists()
     row = Article.objects.get()
     assert row.state == State.PUBLISHED
-    assert "照片" not in CorrectionForm.words(row, known(row.place_path))["text"], "or no correction could be saved"
+    assert "照片" not in ArticleCorrectionForm.words(row, build_markup_vocabulary(row.place_path))["text"], (
+        "or no correction could be saved"
+    )
     assert not wrong()

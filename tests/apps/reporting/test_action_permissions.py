@@ -3,21 +3,30 @@
 from __future__ import annotations
 
 from mulin.apps.reporting import actions
-from mulin.apps.reporting.models import Authority, Kind
+from mulin.apps.reporting.models import Authority, ReportKind
 from tests.actions.scene import Scene, who_may
 
 
 @who_may(
     {
-        actions.note: "signed in",
-        actions.reported: "care.work or witness but not family",
-        actions.dismiss: "care.work but not witness or family",
+        actions.create_mandatory_report: "signed in",
+        actions.record_report_made: "care.work or witness but not family",
+        actions.dismiss_mandatory_report: "care.work but not witness or family",
     }
 )
 def test_a_report(s: Scene) -> None:
-    noticed = {"kind": Kind.VIOLENCE, "place": s.world.gh, "text": "身上有伤", "name": "王桂芳", "by": s.world.callback}
-    first, second = s.do(actions.note, **noticed), actions.note(**noticed, now=s.now)
+    noticed = {
+        "kind": ReportKind.VIOLENCE,
+        "place": s.world.gh,
+        "text": "身上有伤",
+        "name": "王桂芳",
+        "by": s.world.callback,
+    }
+    first, second = (
+        s.do(actions.create_mandatory_report, **noticed),
+        actions.create_mandatory_report(**noticed, now=s.now),
+    )
     s.party("witness", s.world.callback)
     s.party("family", s.person("王小芳", s.world.door))
-    s.do(actions.reported, uuid=first.uuid, authority=Authority.POLICE, at=s.now, text="报警了", by=s.worker)
-    s.do(actions.dismiss, uuid=second.uuid, text="重复了", by=s.worker)
+    s.do(actions.record_report_made, uuid=first.uuid, authority=Authority.POLICE, at=s.now, text="报警了", by=s.worker)
+    s.do(actions.dismiss_mandatory_report, uuid=second.uuid, text="重复了", by=s.worker)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.test import Client
 
 from mulin.apps.reports.actions import brief
-from mulin.apps.reports.actions.brief import Asking
+from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.models import Brief
 from mulin.apps.voice.actions import answering, intake, judging, matters
 from mulin.apps.voice.actions.intake import Speaker
@@ -17,7 +17,7 @@ from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
-ASKING = Asking("四楼以上的灯", "区住建局", "请把老小区楼道灯列入明年的改造。")
+ASKING = BriefText("四楼以上的灯", "区住建局", "请把老小区楼道灯列入明年的改造。")
 QUOTED, PRIVATE = "晚上一个人不敢下楼，灯坏了半年", "我家在三楼，别说是我讲的"
 
 
@@ -32,12 +32,12 @@ def sign_in_secretary(place: Place) -> Client:
 
 
 def a_matter(world: World, words: str, speaker: Speaker, *, public: bool = False) -> str:
-    voice = intake.record(
+    voice = intake.record_voice(
         by=world.worker, now=later(), words=words, channel="counter", place=world.door, speaker=speaker
     ).voice
     number = voice.thread.number
     if public:
-        intake.consent(number=number, public=True, by=world.worker, now=later())
+        intake.set_words_public(number=number, public=True, by=world.worker, now=later())
     matters.open_matter(
         number=number, title="楼道灯", description="灯不亮", category="shared", klass="ordinary", ask=world.property,
         by=world.worker, now=later(hours=1),
@@ -46,9 +46,11 @@ def a_matter(world: World, words: str, speaker: Speaker, *, public: bool = False
 
 
 def done(world: World, number: str) -> None:
-    answering.promise(number=number, what="换灯", due=to_local_date(later(days=3)), by=world.unit, now=later(hours=3))
+    answering.make_commitment(
+        number=number, what="换灯", due=to_local_date(later(days=3)), by=world.unit, now=later(hours=3)
+    )
     promise = Commitment.objects.get(matter__thread__number=number)
-    answering.deliver(
+    answering.deliver_commitment(
         number=number, commitment=promise.uuid, text="换了", photos=[answering.Photo(photo())], by=world.unit,
         now=later(days=5),
     )  # fmt: skip
@@ -56,7 +58,7 @@ def done(world: World, number: str) -> None:
 
 def delivered(world: World, number: str, voice: str, *, solved: bool) -> None:
     done(world, number)
-    judging.judge(
+    judging.record_evaluation(
         voice=voice, heard=True, solved=solved, satisfied=5, how="phone", by=world.callback, now=later(days=6)
     )
 
@@ -70,7 +72,7 @@ def two_matters(world: World) -> tuple[str, str]:
 
 def published(world: World) -> tuple[Brief, tuple[str, str]]:
     numbers = two_matters(world)
-    made = brief.make(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7))
+    made = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7))
     number = made.thread.number
-    brief.choose(number=number, matters=numbers, by=deputy(world))
-    return brief.publish(number=number, by=deputy(world), now=later(days=8)), numbers
+    brief.add_matters_to_brief(number=number, matters=numbers, by=deputy(world))
+    return brief.publish_brief(number=number, by=deputy(world), now=later(days=8)), numbers

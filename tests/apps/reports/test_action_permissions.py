@@ -16,24 +16,24 @@ AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
 
 @who_may(
     {
-        brief.make: "brief.write",
-        brief.reword: AUTHOR_OR_OFFICE,
-        brief.choose: AUTHOR_OR_OFFICE,
-        brief.leave_out: AUTHOR_OR_OFFICE,
-        brief.publish: AUTHOR_OR_OFFICE,
-        brief.answer: AUTHOR_OR_OFFICE,
-        month.write_note: "community.see",
+        brief.create_brief: "brief.write",
+        brief.update_brief_text: AUTHOR_OR_OFFICE,
+        brief.add_matters_to_brief: AUTHOR_OR_OFFICE,
+        brief.remove_matter_from_brief: AUTHOR_OR_OFFICE,
+        brief.publish_brief: AUTHOR_OR_OFFICE,
+        brief.record_brief_answer: AUTHOR_OR_OFFICE,
+        month.save_month_note: "community.see",
     }
 )
 def test_briefs_and_the_month(s: Scene) -> None:
     author, place = s.party("author", deputy(s.world)), s.world.gh
     matters = [a_matter(s.world, "灯坏了", Speaker(person=one)) for one in (s.world.wang, s.world.li)]
-    row = s.do(brief.make, asking=ASKING, place=place, by=author)
+    row = s.do(brief.create_brief, asking=ASKING, place=place, by=author)
     do = partial(s.do, number=row.thread.number, by=author)
-    do(brief.reword, asking=replace(ASKING, title="楼道灯"), version=row.version)
-    do(brief.choose, matters=matters)
-    do(brief.leave_out, matter=matters[1])
-    do(brief.publish)
-    do(brief.answer, text="列入明年的计划", on=s.today)
+    do(brief.update_brief_text, asking=replace(ASKING, title="楼道灯"), version=row.version)
+    do(brief.add_matters_to_brief, matters=matters)
+    do(brief.remove_matter_from_brief, matter=matters[1])
+    do(brief.publish_brief)
+    do(brief.record_brief_answer, text="列入明年的计划", on=s.today)
     note = {"month": Month(202603, place.path), "section": "heard", "text": "比上月多", "version": 0}
-    s.do(month.write_note, **note, within=place.path, by=s.clerk)
+    s.do(month.save_month_note, **note, within=place.path, by=s.clerk)

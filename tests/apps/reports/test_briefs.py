@@ -12,17 +12,17 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.reports.actions import brief
-from mulin.apps.reports.actions.brief import Asking
+from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.paper import printed
-from mulin.apps.reports.queries.brief import counted, rate_rows, rows
-from mulin.apps.reports.queries.brief_sentences import sentences
+from mulin.apps.reports.paper import build_brief_document
+from mulin.apps.reports.queries.brief import compute_brief_evidence, list_brief_figure_rows, list_brief_rate_rounds
+from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.reports.rules.brief import COUNTS
 from mulin.apps.voice.actions import intake, joining
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Round
 from mulin.apps.voice.queries.rates import PARTS
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.access.models import Login
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
@@ -48,7 +48,7 @@ def page_of(one: Brief) -> str:
 
 def test_figures_are_counted_from_the_rows(world: World) -> None:
     one, _numbers = published(world)
-    found = counted(one, now=later(days=8))
+    found = compute_brief_evidence(one, now=later(days=8))
     assert found.figures == one.counted["figures"] == {
         "matters": 2, "voices": 2, "people": 2, "nameless": 0, "promised": 1, "delivered": 1, "late": 1, "dropped": 0,
         "solved": 1, "not_solved": 0, "unjudged": 0, "running": 1,
@@ -62,43 +62,47 @@ def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: W
     one, (first, _second) = published(world)
     names = ("solved", "not_solved", "unjudged", "running")
     expected = {
-        Result.SOLVED: [1, 0, 0, 1],
-        Result.NOT_SOLVED: [0, 1, 0, 1],
-        Result.AGAIN: [0, 1, 0, 1],
-        Result.EXPLAINED: [0, 1, 0, 1],
-        Result.UNJUDGED: [0, 0, 1, 1],
-        Result.MERGED: [0, 0, 0, 1],
+        RoundResult.SOLVED: [1, 0, 0, 1],
+        RoundResult.NOT_SOLVED: [0, 1, 0, 1],
+        RoundResult.AGAIN: [0, 1, 0, 1],
+        RoundResult.EXPLAINED: [0, 1, 0, 1],
+        RoundResult.UNJUDGED: [0, 0, 1, 1],
+        RoundResult.MERGED: [0, 0, 0, 1],
     }
     for result, figures in expected.items():
         Round.objects.filter(matter__thread__number=first).update(result=result)
-        found = counted(one, now=later(days=8)).figures
+        found = compute_brief_evidence(one, now=later(days=8)).figures
         assert [found[name] for name in names] == figures, result
 
 
 def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
     one, numbers = published(world)
-    intake.record(by=world.worker, now=later(), words="也不亮", channel="box", place=world.gh)
-    nameless = intake.record(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
-    joining.link(voice=nameless.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
-    found = counted(one, now=later(days=9))
+    intake.record_voice(by=world.worker, now=later(), words="也不亮", channel="box", place=world.gh)
+    nameless = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
+    joining.link_voice_to_matter(
+        voice=nameless.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9)
+    )
+    found = compute_brief_evidence(one, now=later(days=9))
     assert (found.figures["voices"], found.figures["people"], found.figures["nameless"]) == (3, 2, 1)
     for name in COUNTS:
-        assert rows(one, name).count() == found.figures[name], name
+        assert list_brief_figure_rows(one, name).count() == found.figures[name], name
         shown = Client().get(reverse("reports:brief_rows", args=[one.thread.number, name])).content.decode()
         assert shown.count('<th scope="row">') == found.figures[name], name
     for which, rate in found.three.named():
         counts = {"good": rate.good, "all": rate.n, "silent": rate.silent, "rest": rate.n - rate.good}
-        assert {part: rate_rows(one, which, part, now=later(days=9)).count() for part in PARTS} == counts
+        assert {part: list_brief_rate_rounds(one, which, part, now=later(days=9)).count() for part in PARTS} == counts
 
 
 def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None:
     one, numbers = published(world)
     assert "公布那天" not in page_of(one)
-    other = intake.record(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
-    joining.link(voice=other.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
+    other = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
+    joining.link_voice_to_matter(voice=other.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
     assert "一共说了 3 次（公布那天 2）" in page_of(one)
     assert "对不上是哪位的 1 次（公布那天 0）" in page_of(one)
-    changed = [(row.name, row.then, row.now) for row in counted(one, now=later(days=9)).compared if row.changed]
+    changed = [
+        (row.name, row.then, row.now) for row in compute_brief_evidence(one, now=later(days=9)).compared if row.changed
+    ]
     assert changed == [("voices", 2, 3), ("nameless", 0, 1)]
 
 
@@ -106,9 +110,9 @@ def test_quoted_is_who_agrees_and_only_as_long_as_she_does(world: World) -> None
     one, numbers = published(world)
     assert QUOTED in page_of(one)
     assert PRIVATE not in page_of(one)
-    intake.consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
+    intake.set_words_public(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     assert QUOTED not in page_of(one)
-    assert not counted(one, now=later(days=9)).quotes
+    assert not compute_brief_evidence(one, now=later(days=9)).quotes
     assert QUOTED not in one.figures + "".join(
         Entry.objects.filter(thread=one.thread).values_list("payload", flat=True)
     )
@@ -120,7 +124,7 @@ def words_of(html: str) -> str:
 
 def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(world: World) -> None:
     one, _numbers = published(world)
-    told = sentences(one, counted(one, now=later(days=8)))
+    told = build_brief_sentences(one, compute_brief_evidence(one, now=later(days=8)))
     assert [sentence.figure + " " + sentence.words for sentence in told] == [
         "2 件事，一共说了 2 次，来自 2 位登记过的居民，最早一次说于 2026年3月2日。",
         "1 次有单位答应办，办完 1 次，办晚了 1 次。",
@@ -157,7 +161,7 @@ def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
     monkeypatch.setattr(typeset, "sheet", lambda name, piece: sheets.append(piece) or real(name, piece))
     address = reverse("reports:brief_pdf", args=[one.thread.number])
     assert Client().get(address).content.startswith(b"%PDF")
-    intake.consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
+    intake.set_words_public(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     Client().get(address)
     first = {section.way: section.rows for section in sheets[0].sections}
     assert [row[0] for row in first["quotes"]] == [QUOTED]
@@ -172,14 +176,18 @@ def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
 def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: World) -> None:
     number = a_matter(world, QUOTED, Speaker(person=world.wang))
     done(world, number)
-    made = brief.make(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7)).thread.number
-    brief.choose(number=made, matters=[number], by=deputy(world))
-    one = brief.publish(number=made, by=deputy(world), now=later(days=7))
-    sheet = printed(one, counted(one, now=later(days=7)), link="https://street.example/", now=later(days=7))
+    made = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7)).thread.number
+    brief.add_matters_to_brief(number=made, matters=[number], by=deputy(world))
+    one = brief.publish_brief(number=made, by=deputy(world), now=later(days=7))
+    sheet = build_brief_document(
+        one, compute_brief_evidence(one, now=later(days=7)), link="https://street.example/", now=later(days=7)
+    )
     [tried] = [section.rows for section in sheet.sections if section.way == "tried"]
     assert tried[0][1].endswith("办完；等反映人评。")
     assert "<span>等反映人评</span>" in page_of(one)
-    assert "满意" not in "".join(told.words for told in sentences(one, counted(one, now=later(days=7))))
+    assert "满意" not in "".join(
+        told.words for told in build_brief_sentences(one, compute_brief_evidence(one, now=later(days=7)))
+    )
 
 
 def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
@@ -197,7 +205,7 @@ def test_a_brief_is_read_in_a_fixed_number_of_questions(world: World) -> None:
 
 
 def test_a_draft_is_seen_by_its_writer_and_the_office_alone(world: World) -> None:
-    made = brief.make(asking=ASKING, place=world.street, by=deputy(world), now=later())
+    made = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later())
     number = made.thread.number
     assert Client().get(reverse("reports:brief", args=[number])).status_code == 404
     stranger = hired("deputy-2", "deputy", world)
@@ -206,9 +214,9 @@ def test_a_draft_is_seen_by_its_writer_and_the_office_alone(world: World) -> Non
     assert office.get(reverse("reports:brief_desk", args=[number])).status_code == 200
     for by in (world.worker, world.unit):
         with pytest.raises(Http404):
-            brief.publish(number=number, by=by, now=later())
+            brief.publish_brief(number=number, by=by, now=later())
         with pytest.raises(Http404):
-            brief.make(asking=ASKING, place=world.gh, by=by, now=later())
+            brief.create_brief(asking=ASKING, place=world.gh, by=by, now=later())
 
 
 def test_a_deputy_composes_with_filters_and_ticks_and_opens_nothing_else(world: World) -> None:
@@ -235,31 +243,31 @@ def test_answered_once_with_the_day(world: World) -> None:
     number, day = one.thread.number, to_local_date(later(days=9))
     for on in (to_local_date(later(days=7)), to_local_date(later(days=12))):
         with pytest.raises(Refusal):
-            brief.answer(number=number, text="已列入", on=on, by=deputy(world), now=later(days=10))
-    brief.answer(number=number, text="已列入明年计划", on=day, by=deputy(world), now=later(days=10))
+            brief.record_brief_answer(number=number, text="已列入", on=on, by=deputy(world), now=later(days=10))
+    brief.record_brief_answer(number=number, text="已列入明年计划", on=day, by=deputy(world), now=later(days=10))
     assert "已列入明年计划" in page_of(one)
     with pytest.raises(Refusal):
-        brief.answer(number=number, text="又答", on=day, by=deputy(world), now=later(days=10))
+        brief.record_brief_answer(number=number, text="又答", on=day, by=deputy(world), now=later(days=10))
     verbs = list(Entry.objects.filter(thread=one.thread).order_by("seq").values_list("verb", flat=True))
     assert verbs == ["brief_made", "brief_published", "brief_answered"]
 
 
 def test_nothing_is_published_without_matters_or_words(world: World) -> None:
     with pytest.raises(Refusal):
-        brief.make(asking=Asking(" ", "谁", "什么"), place=world.street, by=world.clerk, now=later())
-    made = brief.make(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
-    again = brief.make(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
+        brief.create_brief(asking=BriefText(" ", "谁", "什么"), place=world.street, by=world.clerk, now=later())
+    made = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
+    again = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
     assert again.pk == made.pk
     with pytest.raises(Refusal):
-        brief.publish(number=made.thread.number, by=world.clerk, now=later())
+        brief.publish_brief(number=made.thread.number, by=world.clerk, now=later())
 
 
 def test_two_who_write_at_once_do_not_overwrite_each_other(world: World) -> None:
-    made = brief.make(asking=ASKING, place=world.street, by=world.clerk, now=later())
+    made = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later())
     number = made.thread.number
-    brief.reword(number=number, asking=Asking("甲", "乙", "丙"), version=1, by=world.clerk, now=later())
+    brief.update_brief_text(number=number, asking=BriefText("甲", "乙", "丙"), version=1, by=world.clerk, now=later())
     with pytest.raises(Changed):
-        brief.reword(number=number, asking=ASKING, version=1, by=world.clerk, now=later())
+        brief.update_brief_text(number=number, asking=ASKING, version=1, by=world.clerk, now=later())
     client = hired("office-3", "office", world)
     words = {"title": "打好的字", "asked": "乙", "ask": "丙", "version": 1, "key": "x"}
     refused = client.post(reverse("reports:brief_desk", args=[number]), words)
@@ -271,18 +279,18 @@ def test_what_is_published_stays_as_it_is(world: World) -> None:
     one, numbers = published(world)
     third = a_matter(world, "灯", intake.ANONYMOUS)
     with pytest.raises(Refusal):
-        brief.choose(number=one.thread.number, matters=[third], by=deputy(world))
+        brief.add_matters_to_brief(number=one.thread.number, matters=[third], by=deputy(world))
     with pytest.raises(Refusal):
-        brief.leave_out(number=one.thread.number, matter=numbers[0], by=deputy(world))
+        brief.remove_matter_from_brief(number=one.thread.number, matter=numbers[0], by=deputy(world))
     with pytest.raises(Refusal):
-        brief.publish(number=one.thread.number, by=deputy(world), now=later(days=9))
+        brief.publish_brief(number=one.thread.number, by=deputy(world), now=later(days=9))
 
 
 def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> None:
     one, (_first, second) = published(world)
-    early = intake.record(
+    early = intake.record_voice(
         by=world.worker, now=later(days=9), heard_at=later(days=-2), words="没有灯", channel="box", place=world.gh
     )
-    joining.link(voice=early.voice.thread.number, matter=second, by=world.worker, now=later(days=9))
-    heard = counted(one, now=later(days=9)).events[0]
+    joining.link_voice_to_matter(voice=early.voice.thread.number, matter=second, by=world.worker, now=later(days=9))
+    heard = compute_brief_evidence(one, now=later(days=9)).events[0]
     assert (heard.what, heard.day, heard.matter.thread.number) == ("heard", to_local_date(later(days=-2)), second)

@@ -83,13 +83,13 @@ def test_head_state_and_figures_belong_together(one: Brief, change: dict[str, st
 
 def test_one_character_of_an_answer_is_found(one: Brief, world: World) -> None:
     number, at = one.thread.number, later(days=9)
-    brief.answer(number=number, text="已列入明年", on=to_local_date(at), by=deputy(world), now=at)
+    brief.record_brief_answer(number=number, text="已列入明年", on=to_local_date(at), by=deputy(world), now=at)
     assert not found()
     Brief.objects.filter(pk=one.pk).update(answer="已列入后年")
     assert found() == [(number, "答复和台账里记的不一样")]
 
 
 def test_a_brief_published_behind_the_registers_back_is_found(one: Brief, world: World) -> None:
-    number = brief.make(asking=ASKING, place=world.street, by=deputy(world), now=later(days=9)).thread.number
+    number = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=9)).thread.number
     Brief.objects.filter(thread__number=number).update(state="published", figures=one.figures, head=one.head)
     assert (number, "公布了的建议，台账里没有公布的条目") in found()

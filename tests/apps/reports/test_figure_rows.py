@@ -14,7 +14,7 @@ from tests.world import NOON, World, build
 
 
 def record_request(world: World, words: str) -> str:
-    return intake.record(
+    return intake.record_voice(
         by=world.worker, now=NOON, words=words, channel="counter", place=world.door
     ).voice.thread.number
 

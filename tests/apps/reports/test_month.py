@@ -20,15 +20,15 @@ from django.urls import reverse
 from django.utils import timezone
 from docx.shared import Emu
 
-from mulin.apps.reports.actions.month import write_note
+from mulin.apps.reports.actions.month import save_month_note
 from mulin.apps.reports.models import MonthNote
 from mulin.apps.reports.queries import month as counting
-from mulin.apps.reports.queries.month_report import report
+from mulin.apps.reports.queries.month_report import build_month_report
 from mulin.apps.reports.rules.month import LONGEST_NOTE
 from mulin.apps.voice.actions import intake, joining, whereabouts
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.month import Month, read
+from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.reports.briefs import a_matter, sign_in_secretary, two_matters
@@ -45,15 +45,15 @@ LINK = re.compile(r'href="(/office/month/2026-03/rows/[^"]+)">(\d+)<')
 @pytest.fixture
 def office(world: World) -> Client:
     _one, two = two_matters(world)
-    intake.record(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
-    again = intake.record(by=world.worker, now=later(days=1), words="灯又不亮", channel="phone", place=world.door)
+    intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
+    again = intake.record_voice(by=world.worker, now=later(days=1), words="灯又不亮", channel="phone", place=world.door)
     number = again.voice.thread.number
-    joining.link(voice=number, matter=two, by=world.worker, now=later(days=1))
+    joining.link_voice_to_matter(voice=number, matter=two, by=world.worker, now=later(days=1))
     return signed_in("office-1", "office", world.street)
 
 
 def test_what_happened_is_counted(world: World, office: Client) -> None:
-    found = counting.figures(MARCH, now=later(days=20))
+    found = counting.get_month_figures(MARCH, now=later(days=20))
     counted = {what: found.get_count(what) for what in counting.KINDS}
     assert counted == {
         "heard": 4, "about": 3, "opened": 2, "promised": 1, "delivered": 1, "solved": 1, "not_solved": 0, "unjudged": 0,
@@ -65,29 +65,29 @@ def test_what_happened_is_counted(world: World, office: Client) -> None:
         ("phone", 1),
     ]
     assert found.get_count("heard", place="BG/YX/") == 1
-    assert not counting.figures(Month(202602), now=later()).get_count("heard")
+    assert not counting.get_month_figures(Month(202602), now=later()).get_count("heard")
 
 
 def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world: World) -> None:
-    slip = intake.record(by=world.worker, now=later(), words="路灯", channel="box", place=world.gh)
+    slip = intake.record_voice(by=world.worker, now=later(), words="路灯", channel="box", place=world.gh)
 
     def heard(place: str, days: int) -> tuple[int, int]:
         month = Month(202603, place)
-        figure = counting.figures(month, "heard", now=later(days=days)).get_count("heard")
-        return figure, counting.rows("heard", month, "", now=later(days=days)).count()
+        figure = counting.get_month_figures(month, "heard", now=later(days=days)).get_count("heard")
+        return figure, counting.list_counted_rows("heard", month, "", now=later(days=days)).count()
 
     assert heard("BG/GH/", 40) == (1, 1)
-    whereabouts.hand_to(
+    whereabouts.transfer_voice_to_community(
         number=slip.voice.thread.number, community=world.yx, text="那边的灯", by=world.worker, now=later(days=41)
     )
     assert (heard("BG/GH/", 42), heard("BG/YX/", 42)) == ((1, 1), (0, 0))
 
 
 def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office: Client) -> None:
-    found = report(MARCH, [world.gh, world.yx], world.clerk, now=later(days=20))
+    found = build_month_report(MARCH, [world.gh, world.yx], world.clerk, now=later(days=20))
     checked = 0
     for _section, line in found.lines():
-        rows = counting.rows(line.what, Month(MARCH.number, line.place), line.key, now=later(days=20))
+        rows = counting.list_counted_rows(line.what, Month(MARCH.number, line.place), line.key, now=later(days=20))
         assert rows.count() == line.n, line
         checked += line.n > 0
     assert checked > 12
@@ -99,13 +99,15 @@ def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office:
 
 
 def test_a_voice_taken_out_of_its_matter_is_no_longer_counted_under_its_category(world: World, office: Client) -> None:
-    found = counting.figures(MARCH, now=later(days=20))
-    voice = counting.rows("about", MARCH, "", now=later(days=20)).get(channel="phone")
+    found = counting.get_month_figures(MARCH, now=later(days=20))
+    voice = counting.list_counted_rows("about", MARCH, "", now=later(days=20)).get(channel="phone")
     matter = voice.links.get().matter.thread.number
     before = found.get_count("about")
-    joining.unlink(voice=voice.thread.number, matter=matter, reason="别的灯", by=world.worker, now=later(days=2))
-    assert counting.figures(MARCH, now=later(days=20)).get_count("about") == before - 1
-    assert counting.rows("about", MARCH, "shared", now=later(days=20)).count() == before - 1
+    joining.unlink_voice_from_matter(
+        voice=voice.thread.number, matter=matter, reason="别的灯", by=world.worker, now=later(days=2)
+    )
+    assert counting.get_month_figures(MARCH, now=later(days=20)).get_count("about") == before - 1
+    assert counting.list_counted_rows("about", MARCH, "shared", now=later(days=20)).count() == before - 1
 
 
 def test_one_community_alone(world: World, office: Client) -> None:
@@ -113,7 +115,10 @@ def test_one_community_alone(world: World, office: Client) -> None:
     heard = re.search(r'rows/heard/\?place=BG%2FYX%2F&amp;key=">(\d+)<', page)
     assert heard
     assert heard.group(1) == "1"
-    assert report(Month(202603, "BG/GH/"), [world.gh], world.clerk, now=later(days=20)).sections[0].lines[0].n == 3
+    assert (
+        build_month_report(Month(202603, "BG/GH/"), [world.gh], world.clerk, now=later(days=20)).sections[0].lines[0].n
+        == 3
+    )
 
 
 def parts(document: bytes) -> dict[str, ET.Element]:
@@ -127,7 +132,7 @@ def parts(document: bytes) -> dict[str, ET.Element]:
 
 
 def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(world: World, office: Client) -> None:
-    write_note(
+    save_month_note(
         month=MARCH, section="heard", text="<灯> & 路\n第二段", version=0, within="BG/", by=world.clerk, now=later()
     )
     answer = office.get("/office/month/2026-03/month.docx")
@@ -250,9 +255,9 @@ def test_a_comment_is_saved_and_never_overwritten_unseen(world: World, office: C
     assert office.post(address, {**said, "text": "改好的", "version": "1"}).status_code == 302
     assert MonthNote.objects.get().text == "改好的"
     with pytest.raises(Changed):
-        write_note(month=MARCH, section="late", text="x", version=1, within="BG/", by=world.clerk, now=later())
+        save_month_note(month=MARCH, section="late", text="x", version=1, within="BG/", by=world.clerk, now=later())
     with pytest.raises(Refusal):
-        write_note(
+        save_month_note(
             month=MARCH,
             section="late",
             text="长" * (LONGEST_NOTE + 1),
@@ -262,7 +267,7 @@ def test_a_comment_is_saved_and_never_overwritten_unseen(world: World, office: C
             now=later(),
         )
     with pytest.raises(Http404):
-        write_note(month=MARCH, section="late", text="x", version=2, within="BG/", by=world.worker, now=later())
+        save_month_note(month=MARCH, section="late", text="x", version=2, within="BG/", by=world.worker, now=later())
 
 
 def test_only_the_office_and_only_real_months(world: World, office: Client) -> None:
@@ -271,7 +276,7 @@ def test_only_the_office_and_only_real_months(world: World, office: Client) -> N
         assert worker.get(reverse(f"reports:{name}", args=["2026-03"])).status_code == 404
         assert Client().get(reverse(f"reports:{name}", args=["2026-03"])).status_code == 302
     for wrong in ("2026-13", "2026-00", "202603", "soon", "2026-3", "٢٠٢٦-٠٣"):
-        assert read(wrong) == 0
+        assert parse_month(wrong) == 0
         assert office.get(f"/office/month/{wrong}/").status_code == 404
     assert office.get("/office/month/2026-03/?place=XX/").status_code == 404
     now = Month(int(f"{to_local_date(timezone.now()):%Y%m}"))
@@ -332,7 +337,7 @@ def test_a_month_not_yet_counted_sends_no_query_per_row(office: Client) -> None:
     cache.clear()
     office.get("/office/month/2026-07/")  # what all pages share; other months than those compared below
     office.get("/office/month/2026-03/rows/heard/")
-    categories.name("repair")
+    categories.get_category_name("repair")
     with no_query_per_row():
         assert office.get("/office/month/2026-03/").status_code == 200
 

@@ -16,7 +16,7 @@ from django.test import Client
 from mulin.apps.voice.actions import answering, intake, joining
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.apps.voice.queries.matters import week_end
+from mulin.apps.voice.queries.matters import compute_week_end
 from mulin.core.places.models import Place
 from tests.apps.reports.briefs import a_matter, delivered, sign_in_secretary, two_matters
 from tests.browsers import signed_in
@@ -34,8 +34,8 @@ def office(world: World, monkeypatch: pytest.MonkeyPatch) -> Client:
     two_matters(world)
     late, soon = (a_matter(world, words, intake.ANONYMOUS) for words in ("灯一直不亮", "灯快不亮了"))
     Matter.objects.filter(thread__number=late).update(due_at=later(days=1))
-    Matter.objects.filter(thread__number=soon).update(due_at=week_end(now))
-    intake.record(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
+    Matter.objects.filter(thread__number=soon).update(due_at=compute_week_end(now))
+    intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
     return signed_in("office-1", "office", world.street)
 
 
@@ -108,8 +108,8 @@ def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: py
     Commitment.objects.update(due_on=later(days=5).date())
     delivered(world, missed, missed, solved=True)
     for number, due in ((undone, date(2026, 3, 6)), (not_due, date(2026, 3, 20))):
-        answering.promise(number=number, what="换灯", due=due, by=world.unit, now=later(hours=3))
-    joining.merge(number=merged, into=not_due, by=world.worker, now=later(days=1), reason="同一盏")
+        answering.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=later(hours=3))
+    joining.merge_matters(number=merged, into=not_due, by=world.worker, now=later(days=1), reason="同一盏")
     office = signed_in("office-1", "office", world.street)
     headline = read_headline(page_of(office))
     assert headline["受理事项"] == ("5", "本月 5")
@@ -195,7 +195,7 @@ def test_it_asks_a_fixed_number_of_questions(world: World, office: Client) -> No
 
 def test_what_happens_is_counted_at_once(world: World, office: Client) -> None:
     assert "共收到 5 条" in page_of(office)
-    intake.record(by=world.worker, now=later(days=2), words="又一条", channel="phone", place=world.yx)
+    intake.record_voice(by=world.worker, now=later(days=2), words="又一条", channel="phone", place=world.yx)
     assert "共收到 6 条" in office.get("/office/").content.decode()
 
 

@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from mulin.apps.reports.actions import topics
 from mulin.apps.reports.models import Topic
-from mulin.apps.reports.queries.topics import with_public_title
+from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
@@ -35,7 +35,7 @@ def gather(now: datetime = NOON) -> None:
 
 def say(world: World, words: str, speaker: Speaker, **more: object) -> Voice:
     given = {"by": world.worker, "now": NOON, "channel": "counter", "place": world.gh, "with_slip": False, **more}
-    return intake.record(words=words, speaker=speaker, **given).voice
+    return intake.record_voice(words=words, speaker=speaker, **given).voice
 
 
 def three_people(world: World) -> list[Voice]:
@@ -67,7 +67,7 @@ def test_two_people_or_a_flood_by_nobody_are_no_topic(world: World) -> None:
 def test_words_taken_back_leave_every_topic(world: World) -> None:
     voices = three_people(world)
     gather()
-    intake.withdraw(number=voices[0].thread.number, by=world.worker, now=later(hours=1), forget=True)
+    intake.withdraw_voice(number=voices[0].thread.number, by=world.worker, now=later(hours=1), forget=True)
     topic = Topic.objects.get(rank=1)
     page = signed_in("office-1", "office", world.street).get(f"/desk/topics/{topic.uuid}/").content.decode()
     assert voices[0].thread.number not in page
@@ -112,5 +112,5 @@ def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: Wo
     facts = {"description": "请保洁来看", "category": "other", "klass": "ordinary", "by": world.worker, "now": NOON}
     matters.open_matter(number=numbers[0], title="加装纱窗", **facts)
     matters.open_matter(number=numbers[1], title="清运点除味", together=numbers[2:], **facts)
-    assert with_public_title(Topic.objects.all()).get().public_title == "清运点除味"
+    assert annotate_public_title(Topic.objects.all()).get().public_title == "清运点除味"
     assert [("清运点除味" in text, "垃圾站" in text) for text in reports()] == [(True, False)] * 4

@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 from django.http import Http404
 
-from mulin.apps.reports.month_summary import steering, ten_lines
-from mulin.apps.reports.queries.month_report import report
+from mulin.apps.reports.month_summary import build_summary_sentences, describe_office_follow_up
+from mulin.apps.reports.queries.month_report import build_month_report
 from mulin.apps.voice.actions import answering, intake, joining, matters, urging
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.timeline import story
+from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.month import Month
 from mulin.core.gate import Viewer
 from mulin.core.records import checks, owed
@@ -39,17 +39,17 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     before = Matter.objects.get()
     for nobody in (world.worker, world.unit):
         with pytest.raises(Http404):
-            urging.urge(**said, by=nobody)
+            urging.urge_matter_holder(**said, by=nobody)
     for _pressed in range(2):
-        urging.urge(**said, by=world.clerk, key="k")
+        urging.urge_matter_holder(**said, by=world.clerk, key="k")
     after = Matter.objects.get()
     assert (after.due_at, after.holder) == (before.due_at, before.holder)
-    assert [told.text for told in story(after.thread) if "街道催办" in told.what] == ["请说个日子"]
+    assert [told.text for told in build_thread_history(after.thread) if "街道催办" in told.what] == ["请说个日子"]
     assert tasks(world.unit, 1) == [("voice.urged_unit", said["due"])]
     assert tasks(world.worker, 1) == [("voice.urged", said["due"])]
     assert not tasks(replace(world.clerk, ref="login:colleague"), 1)
     assert tasks(world.clerk, 25) == [("voice.urged_in_vain", said["due"])]
-    answering.report(number=said["number"], text="明天来", photos=[], by=world.unit, now=later(days=25))
+    answering.report_matter_progress(number=said["number"], text="明天来", photos=[], by=world.unit, now=later(days=25))
     assert not [*tasks(world.unit, 25), *tasks(world.worker, 25), *tasks(world.clerk, 25)]
     assert not list(checks.run_integrity_checks())
 
@@ -57,33 +57,36 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
 def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) -> None:
     said = asked(world, days=0) | {"now": later(hours=2)}
     number, other = said["number"], a_matter(world, "也不亮", intake.ANONYMOUS)
-    urging.watch(**said, by=world.clerk)
-    urging.watch(**said | {"due": date(2026, 3, 27)}, by=world.clerk)
+    urging.supervise_matter(**said, by=world.clerk)
+    urging.supervise_matter(**said | {"due": date(2026, 3, 27)}, by=world.clerk)
     assert tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]
     with pytest.raises(Refusal, match="督办"):
-        joining.merge(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
+        joining.merge_matters(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
     delivered(world, number, number, solved=True)
     assert not tasks(world.clerk, 7)
     with pytest.raises(Refusal, match="没有在督办"):
-        urging.end_watch(number=number, text="好了", by=world.clerk, now=later(days=7))
+        urging.end_matter_supervision(number=number, text="好了", by=world.clerk, now=later(days=7))
 
 
 def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> None:
     said = asked(world, days=10)
-    urging.urge(**said, by=world.clerk)
-    urging.watch(**said, by=world.clerk)
+    urging.urge_matter_holder(**said, by=world.clerk)
+    urging.supervise_matter(**said, by=world.clerk)
     april = later(days=35)
-    urging.end_watch(number=said["number"], text="换人办", by=world.clerk, now=april)
-    urging.urge(**said | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
-    matters.ask(number=said["number"], unit=world.water, by=world.worker, now=april)
+    urging.end_matter_supervision(number=said["number"], text="换人办", by=world.clerk, now=april)
+    urging.urge_matter_holder(**said | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
+    matters.assign_matter_to_unit(number=said["number"], unit=world.water, by=world.worker, now=april)
 
-    march, now = (report(Month(number), [], world.clerk, now=april) for number in (202603, 202604))
+    march, now = (build_month_report(Month(number), [], world.clerk, now=april) for number in (202603, 202604))
     assert [(one.name, one.n) for one in march.holders] == [(world.property.name, 1)]
-    assert steering(march.late[0]) == "催办 1 次 · 在督办"
-    lines = ten_lines(march, "百果街道")
+    assert describe_office_follow_up(march.late[0]) == "催办 1 次 · 在督办"
+    lines = build_summary_sentences(march, "百果街道")
     assert (len(lines), lines[0], lines[-1]) == (10, "2026年3月，百果街道收到诉求1条。", "街道催办1次，督办1件。")
     assert f"{world.property.name}1件" in lines[-2]
-    assert ten_lines(now, "百果街道")[0].endswith("收到诉求0条，上月是1。")
+    assert build_summary_sentences(now, "百果街道")[0].endswith("收到诉求0条，上月是1。")
     assert now.get_total_line("opened").compared == (1, None)
-    assert report(Month(202703), [], world.clerk, now=later(days=400)).get_total_line("opened").compared[1] == 1
+    assert (
+        build_month_report(Month(202703), [], world.clerk, now=later(days=400)).get_total_line("opened").compared[1]
+        == 1
+    )
     assert now.compared[0] == march.three

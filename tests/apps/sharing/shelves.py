@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.sharing.actions import cataloguing, lending, reserving, setup, waiting
-from mulin.apps.sharing.actions.cataloguing import Facts
+from mulin.apps.sharing.actions.cataloguing import ItemDetails
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.models import Card
@@ -78,37 +78,39 @@ class Town:
     def add(
         self, title: str, station: Station | None = None, *, barcode: str = "", count: int = 1, **facts: Any
     ) -> Copy:
-        said = Facts(title, **facts)
-        return cataloguing.add(facts=said, station=station or self.city, barcode=barcode, count=count, **self.how)
+        said = ItemDetails(title, **facts)
+        return cataloguing.add_catalogue_item(
+            facts=said, station=station or self.city, barcode=barcode, count=count, **self.how
+        )
 
     def add_room(self, name: str) -> Copy:
         return self.add(name, kind="room", facility=facility(name, self.world.gh, "activity"))
 
     def set_rule(self, starts_on: str, **figures: Any) -> None:
         usual = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
-        setup.set_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
+        setup.set_lending_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
 
     def person(self, name: str, born: int = 1960) -> Person:
         return add_person(name=name, place=self.world.yx, birth_year=born, by=SYSTEM, now=self.now)
 
-    def lend(self, copy: Copy, person: Person, **more: Any) -> lending.Lent:
-        return lending.lend(copy=copy, person=person, station=copy.station, **self.how, **more)
+    def lend(self, copy: Copy, person: Person, **more: Any) -> lending.LendResult:
+        return lending.lend_copy(copy=copy, person=person, station=copy.station, **self.how, **more)
 
-    def back(self, copy: Copy, station: Station | None = None) -> lending.Returned:
-        return lending.take_back(copy=copy, station=station or copy.station, **self.how)
+    def back(self, copy: Copy, station: Station | None = None) -> lending.ReturnResult:
+        return lending.return_copy(copy=copy, station=station or copy.station, **self.how)
 
     def ask(self, copy: Copy, person: Person) -> Loan:
-        return waiting.ask(item=copy.item, person=person, station=copy.station, by=own(person), now=self.now)
+        return waiting.request_book(item=copy.item, person=person, station=copy.station, by=own(person), now=self.now)
 
     def reserve(
         self, copy: Copy, person: Person, first: str, last: str = "", *, hours: tuple[int, ...] = (), weeks: int = 1
     ) -> list[Loan]:
-        wish = reserving.Wish(day(first), day(last or first), *map(time, hours), weeks=weeks)
-        return reserving.reserve(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
+        wish = reserving.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
+        return reserving.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
 
     def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
         """Reserve, and have the keeper agree."""
-        return reserving.agree(loan=self.reserve(*args, **kwargs)[0], **self.how).given
+        return reserving.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).given
 
     def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
         """Write past loans directly, for tests of sums."""
@@ -124,6 +126,8 @@ def town() -> Town:
     team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
     keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
-    city = setup.open_station(facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now)
-    village = setup.open_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
+    city = setup.open_lending_station(
+        facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now
+    )
+    village = setup.open_lending_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
     return Town(world, city, village, keeper, now)

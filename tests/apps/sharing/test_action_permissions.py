@@ -17,7 +17,7 @@ from mulin.apps.sharing.actions import (
     stocktaking,
     waiting,
 )
-from mulin.apps.sharing.actions.cataloguing import Facts, Line
+from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.models import Station
 from mulin.core.groups.actions import appoint_to_office, create_group
 from tests.actions.lines import Step
@@ -26,10 +26,10 @@ from tests.apps.sharing.shelves import facility
 
 KEEPERS = "things.lend or keeper"
 UNCHECKED = {
-    clocks.announce: Step(waiting.ask),
-    date_notices.announce_days: Step(reserving.decline, through=notices),
-    notices.tell: Step(reserving.decline),
-    waiting.serve: Step(waiting.ask),
+    clocks.notify_of_deadline: Step(waiting.request_book),
+    date_notices.notify_reserved_days: Step(reserving.decline_reservation, through=notices),
+    notices.notify_borrower: Step(reserving.decline_reservation),
+    waiting.assign_free_copies: Step(waiting.request_book),
 }
 
 
@@ -43,110 +43,110 @@ def open_station(s: Scene) -> Station:
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2022, 1, 1), **s.system)
     s.party("keeper", keeper)
     s.party("former keeper", former)
-    return setup.open_station(facility=facility("桂花图书室", s.world.gh), group=team, **s.system)
+    return setup.open_lending_station(facility=facility("桂花图书室", s.world.gh), group=team, **s.system)
 
 
 @who_may(
     {
-        setup.open_station: "things.lend",
-        setup.set_rule: KEEPERS,
-        cataloguing.add: KEEPERS,
-        cataloguing.add_many: KEEPERS,
-        cataloguing.change: KEEPERS,
-        cataloguing.change_copy: KEEPERS,
-        cataloguing.remove_copies: KEEPERS,
-        stocktaking.sight: KEEPERS,
-        stocktaking.finish: KEEPERS,
-        boxes.new_box: KEEPERS,
-        boxes.pack: KEEPERS,
-        boxes.address: KEEPERS,
-        boxes.move: KEEPERS,
+        setup.open_lending_station: "things.lend",
+        setup.set_lending_rule: KEEPERS,
+        cataloguing.add_catalogue_item: KEEPERS,
+        cataloguing.add_copies: KEEPERS,
+        cataloguing.update_catalogue_item: KEEPERS,
+        cataloguing.update_copy: KEEPERS,
+        cataloguing.delete_imported_copies: KEEPERS,
+        stocktaking.record_stocktake_scans: KEEPERS,
+        stocktaking.finish_stocktake: KEEPERS,
+        boxes.create_book_box: KEEPERS,
+        boxes.pack_box: KEEPERS,
+        boxes.set_box_destination: KEEPERS,
+        boxes.send_or_receive_box: KEEPERS,
     }
 )
 def test_keeping_a_station(s: Scene) -> None:
     do, station = partial(s.do, by=s.worker), open_station(s)
-    other = do(setup.open_station, facility=facility("东门书架", s.world.gh), group=s.world.committee)
+    other = do(setup.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee)
     rule = {"kind": "book", "most": 3, "days": 20, "renewals": 1, "least_age": 0, "source": "议事会"}
-    do(setup.set_rule, station=station, starts_on=s.today, **rule)
+    do(setup.set_lending_rule, station=station, starts_on=s.today, **rule)
     everywhere = {"everywhere": True, "allowed": "rules.set at street and things.lend", "by": s.clerk}
-    do(setup.set_rule, station=station, starts_on=s.today, **rule, **everywhere)
+    do(setup.set_lending_rule, station=station, starts_on=s.today, **rule, **everywhere)
 
-    copy = do(cataloguing.add, facts=Facts("三国演义"), station=station)
-    _items, spare = do(cataloguing.add_many, lines=[Line(Facts("水浒传"), station)])
-    do(cataloguing.change, item=copy.item, facts=Facts("三国演义", author="罗贯中"))
-    do(cataloguing.change_copy, copy=copy, state=copy.state, barcode=copy.barcode)
-    do(cataloguing.remove_copies, copies=spare)
-    do(stocktaking.sight, station=station, scans=[copy.barcode])
-    do(stocktaking.finish, station=station)
+    copy = do(cataloguing.add_catalogue_item, facts=ItemDetails("三国演义"), station=station)
+    _items, spare = do(cataloguing.add_copies, lines=[NewCopy(ItemDetails("水浒传"), station)])
+    do(cataloguing.update_catalogue_item, item=copy.item, facts=ItemDetails("三国演义", author="罗贯中"))
+    do(cataloguing.update_copy, copy=copy, state=copy.state, barcode=copy.barcode)
+    do(cataloguing.delete_imported_copies, copies=spare)
+    do(stocktaking.record_stocktake_scans, station=station, scans=[copy.barcode])
+    do(stocktaking.finish_stocktake, station=station)
 
-    box = do(boxes.new_box, station=station, target=other)
-    do(boxes.pack, box=box, copies=[copy])
-    do(boxes.address, box=box, target=other)
-    do(boxes.move, box=box, station=station)
-    do(boxes.move, box=box, station=other, allowed="things.lend")
+    box = do(boxes.create_book_box, station=station, target=other)
+    do(boxes.pack_box, box=box, copies=[copy])
+    do(boxes.set_box_destination, box=box, target=other)
+    do(boxes.send_or_receive_box, box=box, station=station)
+    do(boxes.send_or_receive_box, box=box, station=other, allowed="things.lend")
 
 
 @who_may(
     {
-        waiting.ask: f"{KEEPERS} or borrower",
-        waiting.fetch: f"{KEEPERS} or borrower",
-        waiting.give_up: f"{KEEPERS} or borrower",
-        lending.hand_over: KEEPERS,
-        lending.lend: KEEPERS,
-        lending.renew: f"{KEEPERS} or borrower",
-        lending.take_back: KEEPERS,
-        lending.look_over: KEEPERS,
-        lending.lose: KEEPERS,
+        waiting.request_book: f"{KEEPERS} or borrower",
+        waiting.request_home_collection: f"{KEEPERS} or borrower",
+        waiting.cancel_loan_request: f"{KEEPERS} or borrower",
+        lending.hand_over_reservation: KEEPERS,
+        lending.lend_copy: KEEPERS,
+        lending.renew_loan: f"{KEEPERS} or borrower",
+        lending.return_copy: KEEPERS,
+        lending.record_return_condition: KEEPERS,
+        lending.mark_loan_lost: KEEPERS,
     }
 )
 def test_lending_a_book(s: Scene) -> None:
     do, station, wang = partial(s.do, by=s.worker), open_station(s), s.world.wang
     s.party("borrower", wang)
-    copy = cataloguing.add(facts=Facts("三国演义"), station=station, **s.system)
-    do(waiting.give_up, loan=do(waiting.ask, item=copy.item, person=wang, station=station))
+    copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, **s.system)
+    do(waiting.cancel_loan_request, loan=do(waiting.request_book, item=copy.item, person=wang, station=station))
 
-    loan = waiting.ask(item=copy.item, person=wang, station=station, **s.system)
-    do(lending.hand_over, loan=loan, copy=copy)
+    loan = waiting.request_book(item=copy.item, person=wang, station=station, **s.system)
+    do(lending.hand_over_reservation, loan=loan, copy=copy)
     s.wait(days=10)
-    do(lending.renew, loan=loan)
-    do(lending.renew, loan=loan, anyway=True, allowed=KEEPERS)
-    do(waiting.fetch, loan=loan)
-    do(lending.take_back, copy=copy, station=station)
-    do(lending.look_over, loan=loan, look="封面破了")
-    do(lending.lose, loan=do(lending.lend, copy=copy, person=wang, station=station).loan)
+    do(lending.renew_loan, loan=loan)
+    do(lending.renew_loan, loan=loan, anyway=True, allowed=KEEPERS)
+    do(waiting.request_home_collection, loan=loan)
+    do(lending.return_copy, copy=copy, station=station)
+    do(lending.record_return_condition, loan=loan, look="封面破了")
+    do(lending.mark_loan_lost, loan=do(lending.lend_copy, copy=copy, person=wang, station=station).loan)
 
 
 @who_may(
     {
-        reserving.reserve: f"{KEEPERS} or borrower",
-        reserving.agree: f"{KEEPERS} but not borrower",
-        reserving.still_comes: f"{KEEPERS} or borrower",
-        reserving.decline: KEEPERS,
+        reserving.reserve_item: f"{KEEPERS} or borrower",
+        reserving.approve_reservation: f"{KEEPERS} but not borrower",
+        reserving.confirm_weekly_reservation: f"{KEEPERS} or borrower",
+        reserving.decline_reservation: KEEPERS,
     }
 )
 def test_reserving_a_tool(s: Scene) -> None:
     do, station, wang = partial(s.do, by=s.worker), open_station(s), s.world.wang
     s.party("borrower", wang)
-    reserve = partial(do, reserving.reserve, person=wang)
+    reserve = partial(do, reserving.reserve_item, person=wang)
     ladder, drill, saw = (
-        cataloguing.add(facts=Facts(title, kind="tool"), station=station, **s.system).item
+        cataloguing.add_catalogue_item(facts=ItemDetails(title, kind="tool"), station=station, **s.system).item
         for title in ("梯子", "电钻", "锯子")
     )
     day = s.today + timedelta(days=3)
-    loan = reserve(item=ladder, wish=reserving.Wish(day, day, weeks=2))[0]
-    do(reserving.agree, loan=loan)
-    do(reserving.still_comes, loan=loan)
-    do(reserving.decline, loan=loan, answer="梯子坏了")
+    loan = reserve(item=ladder, wish=reserving.RequestedPeriod(day, day, weeks=2))[0]
+    do(reserving.approve_reservation, loan=loan)
+    do(reserving.confirm_weekly_reservation, loan=loan)
+    do(reserving.decline_reservation, loan=loan, answer="梯子坏了")
 
     # Whoever wants the thing herself on that day does not turn the other away.
     s.party("rival", s.world.li)
-    wish = reserving.Wish(day, day)
-    reserving.reserve(item=ladder, person=s.world.li, wish=wish, **s.system)
-    (loan,) = reserving.reserve(item=ladder, person=wang, wish=wish, **s.system)
-    do(reserving.decline, loan=loan, answer="有人先要", allowed=f"{KEEPERS} but not rival")
-    (loan,) = reserving.reserve(item=ladder, person=wang, wish=wish, **s.system)
-    do(waiting.give_up, loan=loan, allowed=f"{KEEPERS} or borrower but not rival")
+    wish = reserving.RequestedPeriod(day, day)
+    reserving.reserve_item(item=ladder, person=s.world.li, wish=wish, **s.system)
+    (loan,) = reserving.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
+    do(reserving.decline_reservation, loan=loan, answer="有人先要", allowed=f"{KEEPERS} but not rival")
+    (loan,) = reserving.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
+    do(waiting.cancel_loan_request, loan=loan, allowed=f"{KEEPERS} or borrower but not rival")
 
     # She cannot ask in the name of a group that she does not run, nor overrule the station's rule.
-    reserve(item=drill, wish=reserving.Wish(day, day), group=s.world.property, allowed=KEEPERS)
-    reserve(item=saw, wish=reserving.Wish(day, day + timedelta(days=90)), anyway=True, allowed=KEEPERS)
+    reserve(item=drill, wish=reserving.RequestedPeriod(day, day), group=s.world.property, allowed=KEEPERS)
+    reserve(item=saw, wish=reserving.RequestedPeriod(day, day + timedelta(days=90)), anyway=True, allowed=KEEPERS)

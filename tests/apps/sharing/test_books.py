@@ -8,7 +8,7 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.sharing.actions import boxes, cataloguing, lapsing, lending, setup, stocktaking, waiting
-from mulin.apps.sharing.actions.cataloguing import Facts, Line
+from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.models import Copy, Loan, Turn
 from mulin.apps.sharing.queries import fairness, stations, stock
 from mulin.apps.timebank.models import Help
@@ -25,7 +25,7 @@ from tests.trust.test_eight_presses import at_once
 
 
 def ask(town: Town, copy: Copy, person: Person, *, to_door: bool = False) -> Loan:
-    return waiting.ask(
+    return waiting.request_book(
         item=copy.item, person=person, station=copy.station, to_door=to_door, by=own(person), now=town.now
     )
 
@@ -40,12 +40,12 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     first, _second = ask(town, book, wang), ask(town, book, li)
     assert ask(town.after(hours=1), book, wang) == first
     with pytest.raises(Refusal, match="有读者在等"):
-        lending.renew(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
+        lending.renew_loan(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
     assert town.back(book).kept_for == first
     assert "老街" not in Notification.objects.get(person=wang).text
     assert town.lend(book, li).against == ["这一本是给排在前面的读者留的。"]
     ring_everybody(town.now)
-    lapsing.lapse(now=town.after(days=11).now)
+    lapsing.expire_loan_requests(now=town.after(days=11).now)
     assert states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
     town.lend(book, wang, anyway=True)
     assert states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
@@ -74,28 +74,37 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
 
     def rule(days: int, starts_on: date = today, **more: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
-        setup.set_rule(station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **more, **town.how)
+        setup.set_lending_rule(
+            station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **more, **town.how
+        )
 
     rule(3, item=atlas)
     rule(10, today + DAY)
     rule(20, everywhere=True)
     asked = ((atlas, town.city, 1), (book, town.city, 0), (book, town.city, 1), (book, town.village, 1))
-    assert [stations.terms(item, at, today + days * DAY).days for item, at, days in asked] == [3, 20, 10, 20]
-    assert stations.terms(atlas, town.city, today).why == "这一样东西的规矩：定了3"
+    assert [stations.get_lending_terms(item, at, today + days * DAY).days for item, at, days in asked] == [
+        3,
+        20,
+        10,
+        20,
+    ]
+    assert stations.get_lending_terms(atlas, town.city, today).why == "这一样东西的规矩：定了3"
 
 
 def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> None:
-    _items, copies = cataloguing.add_many(lines=[Line(Facts(f"书{n}"), town.city) for n in range(60)], **town.how)
-    box = boxes.new_box(station=town.city, target=town.village, fill=50, **town.how)
+    _items, copies = cataloguing.add_copies(
+        lines=[NewCopy(ItemDetails(f"书{n}"), town.city) for n in range(60)], **town.how
+    )
+    box = boxes.create_book_box(station=town.city, target=town.village, fill=50, **town.how)
     town.lend(copies[0], town.world.wang)
-    assert boxes.pack(box=box, copies=[copies[0], copies[55]], **town.how) == [copies[0]]
+    assert boxes.pack_box(box=box, copies=[copies[0], copies[55]], **town.how) == [copies[0]]
     for station in (town.city, town.city):
-        assert boxes.move(box=box, station=station, **town.how)[1] == 50
+        assert boxes.send_or_receive_box(box=box, station=station, **town.how)[1] == 50
     assert Copy.objects.filter(state="travelling").count() == 50
     with pytest.raises(Http404):
-        boxes.move(box=box, station=town.city, by=own(town.keeper), now=town.now)
+        boxes.send_or_receive_box(box=box, station=town.city, by=own(town.keeper), now=town.now)
     for station in (town.village, town.village):
-        boxes.move(box=box, station=station, by=own(town.keeper), now=town.now)
+        boxes.send_or_receive_box(box=box, station=station, by=own(town.keeper), now=town.now)
     assert Copy.objects.filter(station=town.village, home=town.city, state="kept").count() == 50
     assert sound()
 
@@ -105,14 +114,16 @@ def test_a_stocktake_over_two_days(town: Town) -> None:
     foreign = town.add("别处的", town.village)
     for copy in (lent, stands, later):
         town.lend(copy, town.world.wang)
-    stocktaking.sight(station=town.city, scans=[a.barcode, b.barcode, "4711"], **town.after(hours=1).how)
+    stocktaking.record_stocktake_scans(
+        station=town.city, scans=[a.barcode, b.barcode, "4711"], **town.after(hours=1).how
+    )
     town.after(days=1).back(later)
     scans = [c.barcode, c.barcode, foreign.barcode, stands.barcode]
-    assert stocktaking.sight(station=town.city, scans=scans, **town.how) == [stands]
-    running = stock.running(town.city)
-    assert stock.findings(running) == stock.Findings(5, stands, [foreign], [b], ["4711"])
-    assert list(stock.missing(running)) == [gone]
-    stocktaking.finish(station=town.city, write_off=True, **town.how)
+    assert stocktaking.record_stocktake_scans(station=town.city, scans=scans, **town.how) == [stands]
+    running = stock.find_running_stocktake(town.city)
+    assert stock.compute_stocktake_findings(running) == stock.StocktakeFindings(5, stands, [foreign], [b], ["4711"])
+    assert list(stock.list_missing_copies(running)) == [gone]
+    stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert list(Copy.objects.filter(state="lost")) == [gone]
     assert town.back(gone).found
     assert sound()
@@ -129,7 +140,7 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
         "送书上门：到桂花图书室拿书",
     )
     for loan, state in zip(loans, ("asked", "dropped"), strict=True):
-        waiting.give_up(loan=loan, by=own(wang), now=town.now)
+        waiting.cancel_loan_request(loan=loan, by=own(wang), now=town.now)
         assert Help.objects.get().state == state
 
 
@@ -157,6 +168,6 @@ def test_the_year_shows_sums_of_ten_and_more(town: Town) -> None:
     for person in [town.keeper] * 10 + [town.world.wang] * 9:
         town.lend(book, person)
         town.back(book)
-    year = fairness.of_year(to_local_date(town.now).year)
+    year = fairness.compute_annual_lending_totals(to_local_date(town.now).year)
     assert year.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
     assert year.kinds[0] == ("图书", [10, None])

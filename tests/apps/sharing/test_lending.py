@@ -22,7 +22,7 @@ def town(town: Town) -> Town:
 
 def renew(town: Town, loan: Loan, when: str, **more: bool) -> tuple[str, str, int]:
     """The refusal, and the due day and count of renewals afterwards."""
-    refusal = refusal_of(lending.renew, loan=loan, **town.at(when).how, **more)
+    refusal = refusal_of(lending.renew_loan, loan=loan, **town.at(when).how, **more)
     return refusal, str(stored(loan).due_on), stored(loan).renewals
 
 
@@ -131,7 +131,7 @@ def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
 
 
 def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
-    def lend_before(promised: str, **more: bool) -> lending.Lent:
+    def lend_before(promised: str, **more: bool) -> lending.LendResult:
         ladder = town.add(f"梯子 {promised} {more}", kind="tool")
         town.promise(ladder, town.person(f"邻居{Loan.objects.count()}"), promised)
         lent = town.lend(ladder, town.world.wang, **more)
@@ -148,8 +148,10 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
     ladder = town.add("梯子", kind="tool")
     (loan,) = town.promise(ladder, town.world.wang, "2027-03-10", "2027-03-11")
     for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
-        assert "最早可以提前一天" in refusal_of(lending.hand_over, loan=loan, copy=ladder, **town.at(when).how)
-    lending.hand_over(loan=loan, copy=ladder, **town.at("2027-03-09 00:00").how)
+        assert "最早可以提前一天" in refusal_of(
+            lending.hand_over_reservation, loan=loan, copy=ladder, **town.at(when).how
+        )
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-09 00:00").how)
     assert Loan.objects.values_list("state", "due_on", "starts_at", "ends_at").get() == (
         "out",
         day("2027-03-11"),
@@ -191,17 +193,17 @@ def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town
     (asked,) = town.reserve(drill, town.world.li, "2027-03-01")
     (agreed,) = town.promise(ladder, town.world.wang, "2027-03-01")
     for loan in (asked, agreed):
-        assert refusal_of(lending.hand_over, loan=loan, copy=drill, **town.how) == "这一件现在不能交出去。"
+        assert refusal_of(lending.hand_over_reservation, loan=loan, copy=drill, **town.how) == "这一件现在不能交出去。"
 
 
 def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> None:
     kept = town.ask(town.add("老街"), town.world.wang)
-    assert refusal_of(lending.look_over, loan=kept, **town.how) == "这一件还没有交出去。"
+    assert refusal_of(lending.record_return_condition, loan=kept, **town.how) == "这一件还没有交出去。"
     loan = town.lend(town.add("梯子", kind="tool"), town.world.wang).loan
-    assert "哪里坏了" in refusal_of(lending.look_over, loan=loan, broken=True, **town.how)
-    lending.look_over(loan=loan, **town.how)
+    assert "哪里坏了" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
+    lending.record_return_condition(loan=loan, **town.how)
     assert (stored(loan).state, stored(loan).copy.state, stored(loan).photo) == ("back", "kept", None)
-    lending.look_over(loan=loan, broken=True, look="断了一档", **town.how)
+    lending.record_return_condition(loan=loan, broken=True, look="断了一档", **town.how)
     assert (stored(loan).look_back, stored(loan).copy.state) == ("断了一档", "broken")
 
 
@@ -222,10 +224,10 @@ def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) 
 def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     book = town.add("老街")
     loan = town.lend(book, town.world.wang).loan
-    lending.lose(loan=loan, **town.at("2027-04-10 10:00").how)
-    assert (stored(loan).state, stored(loan).closed_at, loans.stock(book.item)) == ("lost", town.now, 0)
+    lending.mark_loan_lost(loan=loan, **town.at("2027-04-10 10:00").how)
+    assert (stored(loan).state, stored(loan).closed_at, loans.count_lendable_copies(book.item)) == ("lost", town.now, 0)
     town.back(book)
-    assert (stored(loan).state, Copy.objects.get().state, loans.stock(book.item)) == ("back", "kept", 1)
+    assert (stored(loan).state, Copy.objects.get().state, loans.count_lendable_copies(book.item)) == ("back", "kept", 1)
 
 
 def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
@@ -233,7 +235,7 @@ def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within
     town.at("2027-03-03 10:00").lend(town.add("渡口"), town.world.li)
 
     def late(on: str) -> list[str]:
-        return sorted(Loan.objects.filter(loans.late(day(on))).values_list("person__name", flat=True))
+        return sorted(Loan.objects.filter(loans.build_overdue_filter(day(on))).values_list("person__name", flat=True))
 
     assert [late("2027-03-30"), late("2027-03-31")] == [[], ["王桂芳"]]
     assert town.at("2027-03-30 23:59").due_days("sharing.late") == []
@@ -248,8 +250,8 @@ def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Tow
     town.set_rule("2027-03-01", days=20)
     town.set_rule("2027-03-05", days=10, most=4, renewals=3, least_age=6)
     town.set_rule("2027-03-01", days=1, item=town.add("地图册").item)
-    days = [stations.terms_by_kind(town.city, day(on))["book"].days for on in ("2027-02-28", "2027-03-04")]
-    terms = stations.terms_by_kind(town.city, day("2027-03-05"))
+    days = [stations.get_terms_by_kind(town.city, day(on))["book"].days for on in ("2027-02-28", "2027-03-04")]
+    terms = stations.get_terms_by_kind(town.city, day("2027-03-05"))
     assert (days, terms["tool"].days) == ([30, 20], 7)
     assert (terms["book"].most, terms["book"].days, terms["book"].renewals, terms["book"].least_age) == (4, 10, 3, 6)
     assert town.at("2027-03-05 00:00").lend(town.add("老街"), town.world.wang).loan.due_on == day("2027-03-14")
@@ -257,5 +259,5 @@ def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Tow
 
 def test_a_station_serves_on_the_last_day_of_its_facility(town: Town) -> None:
     Facility.objects.filter(pk=town.city.facility_id).update(ends_on=day("2027-03-01"))
-    assert list(stations.serving(day("2027-03-01"))) == [town.city, town.village]
-    assert list(stations.serving(day("2027-03-02"))) == [town.village]
+    assert list(stations.list_active_stations(day("2027-03-01"))) == [town.city, town.village]
+    assert list(stations.list_active_stations(day("2027-03-02"))) == [town.village]

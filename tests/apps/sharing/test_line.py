@@ -144,7 +144,7 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
     path = reverse("sharing:sheet", args=[town.village.uuid, "labels"])
     pdf = desk.client.get(path, {"since": "2020-01-01", "part": "1"}).content
     page = subprocess.run(["pdftoppm", "-r", "200", "-H", "400", "-png"], input=pdf, capture_output=True, check=True)
-    assert set(scanning.on_photo(page.stdout)) == set(Copy.objects.values_list("barcode", flat=True))
+    assert set(scanning.read_barcodes_from_photo(page.stdout)) == set(Copy.objects.values_list("barcode", flat=True))
 
 
 def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: Town, desk: Desk) -> None:

@@ -44,7 +44,7 @@ def tasks(town: Town) -> list[str]:
 
 
 def set_state(town: Town, copy: Copy, state: str) -> None:
-    cataloguing.change_copy(copy=copy, state=state, barcode=copy.barcode, **town.how)
+    cataloguing.update_copy(copy=copy, state=state, barcode=copy.barcode, **town.how)
 
 
 def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
@@ -52,7 +52,7 @@ def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
     town.at("2027-03-06 14:00")
     book, ladder = (town.lend(town.add(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool"))
     assert (book.due_on, ladder.due_on) == (date(2027, 4, 7), date(2027, 3, 13))
-    assert lending.renew(loan=ladder, **town.at("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
+    assert lending.renew_loan(loan=ladder, **town.at("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
 
 
 def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town: Town) -> None:
@@ -73,7 +73,7 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
         "missed",
         "asked",
     ]
-    lending.hand_over(loan=loan, copy=ladder, **town.at("2027-03-06 14:00").how)
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-06 14:00").how)
     assert (stored(loan).state, stored(loan).due_on) == ("out", date(2027, 3, 10))
 
 
@@ -129,7 +129,7 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
     assert hears(town, wang, "2027-03-26 23:59") == []
     assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在那天关门以前还。"]
     assert hears(town, wang, "2027-03-30 23:59") == []
-    lending.renew(loan=loan, **town.how)
+    lending.renew_loan(loan=loan, **town.how)
     assert "4月28日到期，请" in hears(town, wang, "2027-04-25 09:00")[0]
     assert "4月28日到期了，还没有还" in hears(town, wang, "2027-04-29 09:00")[0]
     assert hears(town, wang, "2027-05-12 09:00") == []
@@ -155,7 +155,9 @@ def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
 
 def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
     wang, book = town.world.wang, town.add("老街")
-    loan = waiting.ask(item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now)
+    loan = waiting.request_book(
+        item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
+    )
     assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 还没有人送书上门"]
     assert stored(loan).state == "ready"
 
@@ -180,7 +182,7 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
     town.ask(book, wang)
     assert hears(town, wang, "2027-04-02 09:00") == []
     assert "上一位过了日子还没有还" in hears(town, wang, "2027-04-03 09:00")[0]
-    lending.lose(loan=out, **town.how)
+    lending.mark_loan_lost(loan=out, **town.how)
     assert "眼下借不到" in ring(wang, town.now)[0]
     assert tasks(town) == ["桂花图书室 · 已损坏、遗失或剔除"]
 
@@ -215,7 +217,7 @@ def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: 
     ring(li, town.now)
     client = signed_in("office-1", "office", town.world.street)
     assert "相关的安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
-    lending.renew(loan=loan, anyway=True, **town.at("2027-03-05 10:00").how)
+    lending.renew_loan(loan=loan, anyway=True, **town.at("2027-03-05 10:00").how)
     assert "先别白跑" in ring(li, town.now)[0]
 
 
@@ -276,4 +278,4 @@ def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
     (loan,) = town.reserve(town.add_room("活动室"), town.world.wang, "2027-03-01", hours=(14, 16))
-    assert "已经过了" in refusal_of(reserving.agree, loan=loan, **town.at("2027-03-01 16:00").how)
+    assert "已经过了" in refusal_of(reserving.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)

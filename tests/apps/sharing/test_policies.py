@@ -43,10 +43,10 @@ def make_stations(town):
         the unit's  STAFF system unit
         there       OTHER_STAFF office system
     """,
-    kept_by=lambda viewer: stations.kept_by(viewer, TODAY),
-    kept=lambda viewer, station: stations.kept(viewer, station.uuid, NOW) == station,
-    keeps=lambda viewer, station: stations.keeps(viewer, station, NOW),
-    need_keeper=lambda viewer, station: stations.need_keeper(viewer, station, NOW) is None,
+    kept_by=lambda viewer: stations.list_managed_stations(viewer, TODAY),
+    kept=lambda viewer, station: stations.get_managed_station_or_404(viewer, station.uuid, NOW) == station,
+    keeps=lambda viewer, station: stations.is_station_keeper(viewer, station, NOW),
+    need_keeper=lambda viewer, station: stations.require_station_keeper(viewer, station, NOW) is None,
 )
 def test_keepers_of_a_station(town):
     return make_stations(town)
@@ -58,7 +58,7 @@ def test_keepers_of_a_station(town):
     query: possible
         any     STAFF
     """,
-    possible=lambda viewer: stations.possible(viewer, TODAY),
+    possible=lambda viewer: stations.list_eligible_facilities(viewer, TODAY),
 )
 def test_who_may_open_a_station(town):
     return {"library": town.make(Facility, need="library", starts_on=LONG_AGO)}

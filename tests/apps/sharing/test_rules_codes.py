@@ -8,14 +8,14 @@ from tests.figures import refusal_of
 
 def test_a_barcode_has_three_to_forty_signs() -> None:
     assert [codes.is_barcode("7" * length) for length in (2, 3, 40, 41)] == [False, True, True, False]
-    assert [codes.barcode(text) for text in ("", " ", " ｔｓ-０\x00０1 ", "a.b/c")] == ["", "", "TS001", "A.B/C"]
+    assert [codes.parse_barcode(text) for text in ("", " ", " ｔｓ-０\x00０1 ", "a.b/c")] == ["", "", "TS001", "A.B/C"]
     for text in ("1-2", "7" * 41, "书123"):
-        assert refusal_of(codes.barcode, text) == "条码要有 3 到 40 位，只能是字母和数字。"
+        assert refusal_of(codes.parse_barcode, text) == "条码要有 3 到 40 位，只能是字母和数字。"
 
 
 def test_a_label_is_station_serial_and_check_digit() -> None:
     labels = {(101, 1): "1010000011", (101, 4): "1010000042", (101, 8): "1010000080", (115, 123456): "1151234566"}
-    assert {key: codes.label(*key) for key in labels} == labels
+    assert {key: codes.format_label_barcode(*key) for key in labels} == labels
 
 
 def test_an_isbn_becomes_thirteen_digits() -> None:
@@ -28,31 +28,33 @@ def test_an_isbn_becomes_thirteen_digits() -> None:
         "978702000220701": "9787020002207",
         "978702000220705970": "9787020002207",
     }
-    assert {text: codes.isbn(text) for text in read} == read
+    assert {text: codes.parse_isbn(text) for text in read} == read
 
 
 def test_only_one_check_digit_makes_an_isbn() -> None:
-    assert [sign for sign in "0123456789X" if codes.isbn(f"030640615{sign}")] == ["2"]
-    assert [sign for sign in "0123456789X" if codes.isbn(f"978030640615{sign}")] == ["7"]
-    assert {codes.isbn(text) for text in ("", "030640615", "0306406153", "9780306406158", "6901234567892")} == {""}
+    assert [sign for sign in "0123456789X" if codes.parse_isbn(f"030640615{sign}")] == ["2"]
+    assert [sign for sign in "0123456789X" if codes.parse_isbn(f"978030640615{sign}")] == ["7"]
+    assert {codes.parse_isbn(text) for text in ("", "030640615", "0306406153", "9780306406158", "6901234567892")} == {
+        ""
+    }
 
 
 def test_an_isbn_field_may_be_empty_or_hold_an_old_book_number() -> None:
     read = {"0306406152": "9780306406157", " ": "", "10019·1985": "", "R7012•1": ""}
-    assert {text: codes.need_isbn(text) for text in read} == read
+    assert {text: codes.require_valid_isbn(text) for text in read} == read
 
 
 def test_a_wrong_isbn_is_refused_with_its_cause() -> None:
     mangled = "表格软件把书号变成了“9.78702E+12”。请把这一列设成“文本”格式，重新填。"
-    assert refusal_of(codes.need_isbn, "9.78702e+12") == mangled
+    assert refusal_of(codes.require_valid_isbn, "9.78702e+12") == mangled
     wrong = f"书号“{'1' * 40}”不对：位数或者最后一位对不上。请照书再看一遍，也可以空着。"
-    assert refusal_of(codes.need_isbn, "1" * 41) == wrong
+    assert refusal_of(codes.require_valid_isbn, "1" * 41) == wrong
 
 
 def test_only_marks_around_a_whole_title_are_dropped() -> None:
-    assert [codes.title(text) for text in (" 《家》 ", "《红楼梦》")] == ["家", "红楼梦"]
+    assert [codes.normalize_book_title(text) for text in (" 《家》 ", "《红楼梦》")] == ["家", "红楼梦"]
     for text in ("《》", "《茶经》译注", "读《茶经》", "《家》和《春》", ""):
-        assert codes.title(text) == text
+        assert codes.normalize_book_title(text) == text
 
 
 def test_years_run_from_1800_to_2099() -> None:
@@ -65,7 +67,7 @@ def test_years_run_from_1800_to_2099() -> None:
         "c1998": 1998,
         "": None,
     }
-    assert {text: codes.year(text) for text in read} == read
+    assert {text: codes.parse_publication_year(text) for text in read} == read
     for text in ("1799", "2100", "19", "20191", "去年"):
-        assert refusal_of(codes.year, text) == f"看不出“{text}”是哪一年，请写成 2019 这样。"
-    assert f"“{'年' * 40}”" in refusal_of(codes.year, "年" * 41)
+        assert refusal_of(codes.parse_publication_year, text) == f"看不出“{text}”是哪一年，请写成 2019 这样。"
+    assert f"“{'年' * 40}”" in refusal_of(codes.parse_publication_year, "年" * 41)

@@ -8,9 +8,15 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from mulin.apps.sharing.models import Loan, Rule
-from mulin.apps.sharing.rules.terms import Terms, holding, span, spare, touches
+from mulin.apps.sharing.rules.terms import (
+    LendingTerms,
+    count_spare_copies,
+    get_requested_span,
+    overlaps_period,
+    select_lending_terms,
+)
 
-TERMS = Terms(most=3, days=7, renewals=1, least_age=14, why="规矩")
+TERMS = LendingTerms(most=3, days=7, renewals=1, least_age=14, why="规矩")
 
 
 def may(day: int, hour: int = 0, minute: int = 0) -> datetime:
@@ -31,7 +37,7 @@ def rule(pk: int, starts: int, *, station: int | None = None, item: int | None =
     [("book", (5, 30, 2, 0)), ("tool", (3, 7, 1, 14)), ("vehicle", (1, 2, 0, 18)), ("room", (3, 3, 0, 18))],
 )
 def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int, int, int]) -> None:
-    assert holding([], kind) == Terms(*figures, why="还没有另定，照通常的规矩")
+    assert select_lending_terms([], kind) == LendingTerms(*figures, why="还没有另定，照通常的规矩")
 
 
 @pytest.mark.parametrize(
@@ -45,7 +51,11 @@ def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int,
     ids=["item before station", "station before sub-district", "later day", "set later"],
 )
 def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: Rule, why: str) -> None:
-    assert holding([winner, loser], "book") == holding([loser, winner], "book") == Terms(4, 21, 3, 6, why)
+    assert (
+        select_lending_terms([winner, loser], "book")
+        == select_lending_terms([loser, winner], "book")
+        == LendingTerms(4, 21, 3, 6, why)
+    )
 
 
 def test_age_is_counted_by_the_year_of_birth() -> None:
@@ -63,7 +73,7 @@ def test_one_more_is_refused_from_the_limit_on() -> None:
 
 
 def test_a_limit_of_none_means_not_for_lending() -> None:
-    assert Terms(0, 7, 1, 14, "规矩").describe_quantity_objection(0) == "这个只能在这里用，不外借（规矩）。"
+    assert LendingTerms(0, 7, 1, 14, "规矩").describe_quantity_objection(0) == "这个只能在这里用，不外借（规矩）。"
 
 
 def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
@@ -81,12 +91,12 @@ def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
     ],
 )
 def test_the_day_of_lending_is_the_first_day(days: int, today: date, due: date) -> None:
-    assert Terms(3, days, 1, 0, "").compute_last_day(today) == due
+    assert LendingTerms(3, days, 1, 0, "").compute_last_day(today) == due
 
 
 def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> None:
-    assert span(Loan(asked_at=may(1, 9), due_on=date(2027, 5, 10))) == (may(1, 9), may(11))
-    assert span(loan(may(3, 14), may(3, 16))) == (may(3, 14), may(3, 16))
+    assert get_requested_span(Loan(asked_at=may(1, 9), due_on=date(2027, 5, 10))) == (may(1, 9), may(11))
+    assert get_requested_span(loan(may(3, 14), may(3, 16))) == (may(3, 14), may(3, 16))
 
 
 @pytest.mark.parametrize(
@@ -100,7 +110,7 @@ def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> No
     ],
 )
 def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *, expected: bool) -> None:
-    assert touches(loan(may(10, 14), may(10, 16)), starts, ends, may(1)) is expected
+    assert overlaps_period(loan(may(10, 14), may(10, 16)), starts, ends, may(1)) is expected
 
 
 @pytest.mark.parametrize(
@@ -114,7 +124,7 @@ def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *
     ids=["due today", "late: today", "late: tomorrow", "never fetched"],
 )
 def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: datetime, *, expected: bool) -> None:
-    assert touches(loan(may(10, 14), may(10, 16), state, due=10), starts, may(13), now) is expected
+    assert overlaps_period(loan(may(10, 14), may(10, 16), state, due=10), starts, may(13), now) is expected
 
 
 @pytest.mark.parametrize(
@@ -131,18 +141,23 @@ def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: 
     ],
 )
 def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, int]], left: int) -> None:
-    assert spare(3, [loan(may(first), may(last)) for first, last in days], may(10), may(20), may(1)) == left
+    assert (
+        count_spare_copies(3, [loan(may(first), may(last)) for first, last in days], may(10), may(20), may(1)) == left
+    )
 
 
 def test_only_what_is_kept_or_out_is_not_spare() -> None:
-    left = {state: spare(1, [loan(may(10), may(12), state)], may(10), may(12), may(1)) for state in Loan.State.values}
+    left = {
+        state: count_spare_copies(1, [loan(may(10), may(12), state)], may(10), may(12), may(1))
+        for state in Loan.State.values
+    }
     assert left == {"asked": 1, "ready": 0, "out": 0, "back": 1, "lost": 1, "missed": 1, "dropped": 1}
 
 
 def test_a_late_thing_is_not_spare_today() -> None:
     late = [loan(may(1), may(6), "out", due=5)]
-    assert spare(1, late, may(10, 9), may(11), may(10, 9)) == 0
-    assert spare(1, late, may(11), may(12), may(10, 9)) == 1
+    assert count_spare_copies(1, late, may(10, 9), may(11), may(10, 9)) == 0
+    assert count_spare_copies(1, late, may(11), may(12), may(10, 9)) == 1
 
 
 def test_with_a_birth_date_the_least_age_is_reached_on_the_birthday():

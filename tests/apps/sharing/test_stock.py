@@ -44,7 +44,7 @@ def test_one_to_200_copies_are_listed_at_once_and_a_barcode_is_for_one(town: Tow
 def test_a_main_class_ends_where_the_next_begins(town: Town) -> None:
     for call in ("J", "I25", "H9", "I247.5/12", "I", "I247.5/9"):
         town.add(call, call_number=call)
-    assert [item.title for item in catalogue.found(letter="I")] == ["I", "I247.5/9", "I247.5/12", "I25"]
+    assert [item.title for item in catalogue.search_catalogue(letter="I")] == ["I", "I247.5/9", "I247.5/12", "I25"]
 
 
 def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six(town: Town) -> None:
@@ -55,7 +55,7 @@ def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six
     town.add("别处的", town.village)
     town.at("2027-04-01 00:00").add("书7")
     town.at("2027-04-01 00:01").add("下一期的")
-    (piece,) = news.pieces(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
+    (piece,) = news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
     assert piece.text[0] == "桂花图书室新上架13本书，有《书7》《书6》《书5》《书4》《书3》《书2》。"
 
 
@@ -65,7 +65,7 @@ def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(to
     town.ask(town.add("有人等", count=2), town.world.wang)
     for title, when in (("丙", "2027-03-04"), ("乙", "2027-03-03"), ("甲", "2027-03-02")):
         town.at(when).add(title, count=2)
-    filled = [boxes.new_box(station=town.city, target=town.village, fill=fill, **town.how) for fill in (0, 2)]
+    filled = [boxes.create_book_box(station=town.city, target=town.village, fill=fill, **town.how) for fill in (0, 2)]
     assert list(map(titles, filled)) == [[], ["乙", "甲"]]
 
 
@@ -73,7 +73,7 @@ def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
     oldest = town.add("甲", count=10)
     for title in ("乙", "丙"):
         town.after(days=1).add(title)
-    box = boxes.new_box(station=town.city, target=town.village, fill=2, **town.how)
+    box = boxes.create_book_box(station=town.city, target=town.village, fill=2, **town.how)
     assert titles(box) == ["乙", "甲"]
     assert oldest in box.copies.all()
 
@@ -81,36 +81,36 @@ def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
 def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Town) -> None:
     town.add("老街", count=200)
     many, one_more = list(Copy.objects.all()), town.add("渡口")
-    box = boxes.new_box(station=town.village, target=town.city, **town.how)
-    assert "空的" in refusal_of(boxes.move, box=box, station=town.village, **town.how)
-    box = boxes.new_box(station=town.city, target=town.village, **town.how)
-    assert boxes.pack(box=box, copies=many, **town.how) == []
-    assert refusal_of(boxes.pack, box=box, copies=[one_more], **town.how) == "一个书箱最多装 200 本。"
-    boxes.pack(box=box, copies=many[:3], out=True, **town.how)
+    box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
+    assert "空的" in refusal_of(boxes.send_or_receive_box, box=box, station=town.village, **town.how)
+    box = boxes.create_book_box(station=town.city, target=town.village, **town.how)
+    assert boxes.pack_box(box=box, copies=many, **town.how) == []
+    assert refusal_of(boxes.pack_box, box=box, copies=[one_more], **town.how) == "一个书箱最多装 200 本。"
+    boxes.pack_box(box=box, copies=many[:3], out=True, **town.how)
     assert town.due_days("sharing.box") == []
-    assert boxes.move(box=box, station=town.city, **town.how)[1] == 197
+    assert boxes.send_or_receive_box(box=box, station=town.city, **town.how)[1] == 197
     assert town.due_days("sharing.box") == ["2027-03-08"]
-    assert boxes.move(box=box, station=town.village, **town.at("2027-03-03 10:00").how)[1] == 197
+    assert boxes.send_or_receive_box(box=box, station=town.village, **town.at("2027-03-03 10:00").how)[1] == 197
     assert (town.due_days("sharing.box"), Copy.objects.filter(seen_at=town.now).count()) == ([], 197)
 
 
 def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: Town) -> None:
     first, second, _third = (town.add(title) for title in "甲乙丙")
-    box = boxes.new_box(station=town.city, target=town.village, fill=3, **town.how)
+    box = boxes.create_book_box(station=town.city, target=town.village, fill=3, **town.how)
     town.back(first, town.village)
     town.back(second)
     assert titles(box) == ["丙", "乙"]
-    boxes.move(box=box, station=town.city, **town.how)
+    boxes.send_or_receive_box(box=box, station=town.city, **town.how)
     town.back(second)
     assert titles(box) == ["丙"]
 
 
 def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Town) -> None:
     scanned, missing = town.add("甲"), town.add("乙")
-    stocktaking.sight(station=town.city, scans=[scanned.barcode, "4711"], **town.how)
+    stocktaking.record_stocktake_scans(station=town.city, scans=[scanned.barcode, "4711"], **town.how)
     town.at("2027-03-01 07:01").add("丙")
-    assert list(stock.missing(stock.running(town.city))) == [missing]
-    ended = stocktaking.finish(station=town.city, **town.how)
+    assert list(stock.list_missing_copies(stock.find_running_stocktake(town.city))) == [missing]
+    ended = stocktaking.finish_stocktake(station=town.city, **town.how)
     assert (ended.seen, ended.missing, ended.ended_at) == (1, 1, town.now)
     assert not Copy.objects.filter(state="lost").exists()
 
@@ -118,11 +118,13 @@ def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Tow
 def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
     town.add("甲", count=3)
     first, second, _third = Copy.objects.order_by("pk").values_list("barcode", flat=True)
-    stocktaking.sight(station=town.city, scans=[first], **town.how)
-    assert "没扫到的比扫到的还多" in refusal_of(stocktaking.finish, station=town.city, write_off=True, **town.how)
+    stocktaking.record_stocktake_scans(station=town.city, scans=[first], **town.how)
+    assert "没扫到的比扫到的还多" in refusal_of(
+        stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how
+    )
     town.add("乙")
-    stocktaking.sight(station=town.city, scans=[second], **town.how)
-    ended = stocktaking.finish(station=town.city, write_off=True, **town.how)
+    stocktaking.record_stocktake_scans(station=town.city, scans=[second], **town.how)
+    ended = stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert (ended.seen, ended.missing, Copy.objects.filter(state="lost").count()) == (2, 2, 2)
 
 
@@ -130,4 +132,4 @@ def test_imported_books_are_not_reported_as_new(town: Town) -> None:
     sheet = read("书名,借用点\n三十年前买的,桂花图书室\n".encode())
     plan = bring_in(KINDS["books"], sheet, guess(BOOKS, sheet.head), by=SYSTEM, now=moment("2027-03-02"))
     assert (plan.problems, plan.new) == ([], 1)
-    assert list(news.pieces(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))) == []
+    assert list(news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))) == []

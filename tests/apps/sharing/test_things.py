@@ -10,7 +10,7 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.sharing.actions import lapsing, lending, reserving, waiting
-from mulin.apps.sharing.actions.reserving import Wish
+from mulin.apps.sharing.actions.reserving import RequestedPeriod
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.timebank.models import Help, Skill
 from mulin.core.meetings import actions as meetings
@@ -27,12 +27,12 @@ from tests.world import photo
 
 def want(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
     day = to_local_date(town.now) + days * DAY
-    wish = Wish(day, day, *map(time, hours), weeks=weeks)
-    return reserving.reserve(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
+    wish = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
+    return reserving.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
 
 
-def agree(town: Town, rows: list[Loan]) -> reserving.Agreed:
-    return reserving.agree(loan=rows[0], **town.how)
+def agree(town: Town, rows: list[Loan]) -> reserving.ApprovalResult:
+    return reserving.approve_reservation(loan=rows[0], **town.how)
 
 
 def hall(town: Town) -> Copy:
@@ -85,14 +85,14 @@ def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(to
 def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> None:
     rows = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
     agree(town, rows)
-    lapsing.lapse(now=town.after(days=80).now)
+    lapsing.expire_loan_requests(now=town.after(days=80).now)
     assert Notification.objects.filter(text__contains="您还来吗").count() == 1
-    reserving.still_comes(loan=rows[-1], by=own(town.world.wang), now=town.now)
+    reserving.confirm_weekly_reservation(loan=rows[-1], by=own(town.world.wang), now=town.now)
     for days in (15, 65):
-        lapsing.lapse(now=town.after(days=days).now)
+        lapsing.expire_loan_requests(now=town.after(days=days).now)
         assert not Loan.objects.filter(state="dropped").exists()
     ring_everybody(town.now)
-    lapsing.lapse(now=town.after(days=15).now)
+    lapsing.expire_loan_requests(now=town.after(days=15).now)
     assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
 
 
@@ -104,16 +104,16 @@ def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: To
     his, hers = want(town, tricycle, town.keeper, 1), want(town, tricycle, town.world.wang, 1)
     how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己"):
-        reserving.agree(loan=his[0], **how)
+        reserving.approve_reservation(loan=his[0], **how)
     with pytest.raises(Refusal, match="您自己"):
-        reserving.decline(loan=hers[0], answer="不行", **how)
+        reserving.decline_reservation(loan=hers[0], answer="不行", **how)
 
 
 def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
     drill = town.add("电钻", town.village, kind="tool")
     (loan,) = agree(town, want(town, drill, town.world.wang, 1)).given
-    lending.hand_over(loan=loan, copy=drill, look="少一个钻头", **town.how)
-    lending.look_over(loan=loan, look="线断了", photo=photo(), broken=True, **town.after(days=1).how)
+    lending.hand_over_reservation(loan=loan, copy=drill, look="少一个钻头", **town.how)
+    lending.record_return_condition(loan=loan, look="线断了", photo=photo(), broken=True, **town.after(days=1).how)
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
     assert town.lend(drill, town.world.li).against == ["登记着坏了，还没有修好。"]
     path = reverse("sharing:photo", args=[loan.uuid])
@@ -149,7 +149,7 @@ def told(person: Person) -> str:
 
 def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> None:
     book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
-    waiting.ask(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
+    waiting.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
     agree(town, want(town, ladder, wang, 0))
     for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
         assert town.lend(copy, town.world.li, anyway=True).loan
@@ -161,9 +161,9 @@ def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> No
     (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
     how = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己也要借"):
-        waiting.give_up(loan=hers, **how)
+        waiting.cancel_loan_request(loan=hers, **how)
     for loan in (his, hers):
-        waiting.give_up(loan=loan, **how)
+        waiting.cancel_loan_request(loan=loan, **how)
     assert "取消了" in told(wang)
     assert not Notification.objects.filter(person=town.keeper).exists()
 
@@ -174,7 +174,7 @@ def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> N
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
     with pytest.raises(Refusal, match="不开了"):
         want(town, room, town.world.li, 2)
-    lapsing.lapse(now=town.now)
+    lapsing.expire_loan_requests(now=town.now)
     assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
     assert "不开了" in told(wang)
 

@@ -27,9 +27,9 @@ def standing(loan: Loan) -> tuple[str, str]:
 def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Town) -> None:
     book = town.add("老街")
     first, second = town.ask(book, town.world.wang), town.ask(book, town.world.li)
-    lapsing.lapse(now=moment("2027-03-11 23:59"))
+    lapsing.expire_loan_requests(now=moment("2027-03-11 23:59"))
     assert [standing(first), standing(second)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
-    lapsing.lapse(now=moment("2027-03-12 00:00"))
+    lapsing.expire_loan_requests(now=moment("2027-03-12 00:00"))
     assert [standing(first), standing(second)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
     assert "3月22日以前来拿" in Notification.objects.get(person=town.world.li).text
 
@@ -39,9 +39,9 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
     town.lend(book, town.keeper)
     loan = town.ask(book, town.world.wang)
     town.at("2027-04-01 10:00").ask(book, town.world.wang)
-    lapsing.lapse(now=moment("2027-05-30 23:59"))
+    lapsing.expire_loan_requests(now=moment("2027-05-30 23:59"))
     assert standing(loan) == ("asked", "2027-05-30")
-    lapsing.lapse(now=moment("2027-05-31 00:00"))
+    lapsing.expire_loan_requests(now=moment("2027-05-31 00:00"))
     assert (stored(loan).state, stored(loan).why, stored(loan).closed_at) == ("missed", "lapsed", moment("2027-05-31"))
 
 
@@ -57,7 +57,7 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
     loan = town.ask(book, town.world.wang)
     town.at("2027-03-09 10:00").lend(book, town.world.wang)
     assert standing(loan) == ("out", "2027-04-07")
-    lapsing.lapse(now=moment("2027-06-01"))
+    lapsing.expire_loan_requests(now=moment("2027-06-01"))
     assert standing(loan) == ("out", "2027-04-07")
 
 
@@ -68,9 +68,9 @@ def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> No
     second = town.at("2027-03-02 10:01").ask(here, town.world.wang)
     first = town.at("2027-03-02 10:00").ask(here, town.world.li)
     elsewhere = town.at("2027-03-02 10:02").ask(there, town.person("小满"))
-    assert loans.places_in_queues([here.item_id]) == {first.pk: 1, second.pk: 2, elsewhere.pk: 1}
+    assert loans.compute_queue_positions([here.item_id]) == {first.pk: 1, second.pk: 2, elsewhere.pk: 1}
     assert town.back(here).kept_for == first
-    assert loans.places_in_queues([here.item_id]) == {second.pk: 1, elsewhere.pk: 1}
+    assert loans.compute_queue_positions([here.item_id]) == {second.pk: 1, elsewhere.pk: 1}
     town.add("老街", count=2)
     assert [stored(loan).state for loan in (first, second, elsewhere)] == ["ready", "ready", "asked"]
 
@@ -82,7 +82,7 @@ def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town
     assert "已经有 5 件，一次最多 5 件" in refusal_of(town.ask, books[5], wang)
     assert refusal_of(town.ask, books[0], wang) == ""
     assert refusal_of(town.ask, books[6], wang) == "这本书已经借着了。"
-    assert waiting.ask(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
+    assert waiting.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
 
 
 def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
@@ -94,7 +94,7 @@ def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
 
 def mark_as_left(town: Town, person: Person) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=day("2027-03-02"))
-    lapsing.lapse(now=town.at("2027-03-02 10:00").now)
+    lapsing.expire_loan_requests(now=town.at("2027-03-02 10:00").now)
 
 
 def undo_leaving(town: Town, person: Person, when: str) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Fill
-from mulin.apps.sheets.queries.fills import open_fill
+from mulin.apps.sheets.queries.fills import open_stored_fill
 from mulin.apps.sheets.queries.opening import OpenForm
 from tests.actions.scene import Scene, who_may
 from tests.apps.sheets.desks import build_sheet
@@ -14,48 +14,54 @@ MAKER, OFFICE = "maker and people.edit", "office.see at street"
 
 
 def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
-    return {"fill": fill, "opened": open_fill(fill, by, s.now), "by": by}
+    return {"fill": fill, "opened": open_stored_fill(fill, by, s.now), "by": by}
 
 
 @who_may(
     {
-        fills.start_fill: "people.edit",
-        fills.change_fill: MAKER,
-        fills.remember_form: MAKER,
-        fills.hand_over: MAKER,
-        fills.forget_form: "maker and people.edit anywhere or people.edit anywhere and office.see anywhere",
+        fills.start_form_fill: "people.edit",
+        fills.update_form_fill: MAKER,
+        fills.remember_form_setup: MAKER,
+        fills.hand_over_filled_form: MAKER,
+        fills.delete_remembered_form: "maker and people.edit anywhere or people.edit anywhere and office.see anywhere",
     }
 )
 def test_a_fill(s: Scene) -> None:
-    fill = s.do(fills.start_fill, upload=UPLOAD, place=s.world.gh, by=s.worker)
+    fill = s.do(fills.start_form_fill, upload=UPLOAD, place=s.world.gh, by=s.worker)
     s.party("maker", s.worker)
     given = read(s, fill, s.worker)
-    s.do(fills.change_fill, fill=fill, setup=given["opened"].setup, by=s.worker)
-    form = s.do(fills.remember_form, **given)
-    s.do(fills.hand_over, recipient="民政办", purpose="发津贴", **given)
-    s.do(fills.forget_form, form=form, by=s.worker)
+    s.do(fills.update_form_fill, fill=fill, setup=given["opened"].setup, by=s.worker)
+    form = s.do(fills.remember_form_setup, **given)
+    s.do(fills.hand_over_filled_form, recipient="民政办", purpose="发津贴", **given)
+    s.do(fills.delete_remembered_form, form=form, by=s.worker)
 
 
 @who_may(
     {
-        collections.send_form: f"sender and people.edit at street and {OFFICE}",
-        collections.start_answer: "people.edit",
-        collections.submit_answer: MAKER,
-        collections.join_answers: OFFICE,
-        collections.return_answer: OFFICE,
-        collections.move_deadline: OFFICE,
+        collections.send_form_to_communities: f"sender and people.edit at street and {OFFICE}",
+        collections.start_collection_answer: "people.edit",
+        collections.submit_collection_answer: MAKER,
+        collections.merge_collection_answers: OFFICE,
+        collections.return_collection_answer: OFFICE,
+        collections.set_collection_deadline: OFFICE,
         collections.close_collection: OFFICE,
     }
 )
 def test_a_collection(s: Scene) -> None:
-    draft = fills.start_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
+    draft = fills.start_form_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
     s.party("sender", s.clerk)
-    sent = s.do(collections.send_form, communities=[s.world.gh], due_on=s.today, note="", **read(s, draft, s.clerk))
+    sent = s.do(
+        collections.send_form_to_communities,
+        communities=[s.world.gh],
+        due_on=s.today,
+        note="",
+        **read(s, draft, s.clerk),
+    )
     s.dismiss("sender")
-    fill = s.do(collections.start_answer, answer=Answer.objects.get(), by=s.worker)
+    fill = s.do(collections.start_collection_answer, answer=Answer.objects.get(), by=s.worker)
     s.party("maker", s.worker)
-    s.do(collections.submit_answer, **read(s, fill, s.worker))
-    s.do(collections.join_answers, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk)
-    s.do(collections.return_answer, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
-    s.do(collections.move_deadline, collection=sent, due_on=s.today, by=s.clerk)
+    s.do(collections.submit_collection_answer, **read(s, fill, s.worker))
+    s.do(collections.merge_collection_answers, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk)
+    s.do(collections.return_collection_answer, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
+    s.do(collections.set_collection_deadline, collection=sent, due_on=s.today, by=s.clerk)
     s.do(collections.close_collection, collection=sent, by=s.clerk)

@@ -6,9 +6,9 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.sheets.queries.proposing import propose_day
+from mulin.apps.sheets.queries.proposing import propose_reference_date
 from mulin.apps.sheets.rules import headings, labels, spellings
-from mulin.apps.sheets.rules.setup import Assignment, Slot
+from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.apps.sheets.rules.spellings import Word
 from mulin.core.people import facts
 from mulin.engines.workbook import Column
@@ -44,7 +44,7 @@ def test_headings_of_other_people_get_nothing_of_hers(catalogue, heads, expected
     def find(heading: str) -> str:
         return getattr(facts.find_fact_by_heading(heading, catalogue), "key", "")
 
-    proposed = headings.propose_sources([build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find)
+    proposed = headings.propose_slot_sources([build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find)
     assert " ".join(one.removeprefix("fact:") or "-" for one in proposed.values()) == expected
 
 
@@ -68,7 +68,7 @@ def test_headings_of_other_people_get_nothing_of_hers(catalogue, heads, expected
     ],
 )
 def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, expected):
-    read = labels.read_title(title, labels.build_vocabulary(catalogue), ["百果街道"])
+    read = labels.parse_title_conditions(title, labels.build_condition_vocabulary(catalogue), ["百果街道"])
     assert (None if read is None else " ".join(map(str, read))) == expected
 
 
@@ -86,7 +86,7 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
     ],
 )
 def test_labels_of_counts(catalogue, label, expected):
-    read = labels.read_label(label, labels.build_vocabulary(catalogue))
+    read = labels.parse_count_label(label, labels.build_condition_vocabulary(catalogue))
     assert (read and (" ".join(map(str, read.conditions)), read.households)) == expected
 
 
@@ -107,7 +107,7 @@ def test_labels_of_counts(catalogue, label, expected):
     ],
 )
 def test_spellings(value, column, expected):
-    spelt = spellings.spell(value, build_slot("某列", **column), Assignment())
+    spelt = spellings.format_value_for_slot(value, build_slot("某列", **column), SlotAssignment())
     assert (spelt.value, spelt.asks) == expected
 
 
@@ -132,4 +132,4 @@ def test_the_day_to_count_to_on_3_august(named, last, expected):
         return date.fromisoformat(f"2026-{text}")
 
     previous = tuple(map(read, last.split())) or None
-    assert propose_day(read(named) if named else None, previous, date(2026, 8, 3)) == read(expected)
+    assert propose_reference_date(read(named) if named else None, previous, date(2026, 8, 3)) == read(expected)

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from datetime import timedelta
 
 from mulin.apps.surveys.actions import answers, population, running, sampling
-from mulin.apps.surveys.actions.answers import Filled
-from mulin.apps.surveys.actions.running import Plan
+from mulin.apps.surveys.actions.answers import FilledForm
+from mulin.apps.surveys.actions.running import SurveyPlan
 from mulin.apps.surveys.models import Invitation, Survey
-from mulin.apps.surveys.queries.surveys import code_of
+from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core.gate import ANONYMOUS, Viewer
@@ -67,7 +67,7 @@ def made(world: World, **more: object) -> Survey:
 def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS, **more: object) -> Survey:
     """The same for a place."""
     today = to_local_date(NOON)
-    plan = Plan(
+    plan = SurveyPlan(
         title="您需要什么",
         purpose="定明年先办什么",
         place=place,
@@ -75,9 +75,9 @@ def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS
         closes_on=today + timedelta(days=14),
         **more,
     )
-    survey = running.make(plan=plan, by=by, now=NOON)
+    survey = running.create_survey(plan=plan, by=by, now=NOON)
     for asked in questions:
-        running.add_question(number=survey.thread.number, asked=asked, by=by)
+        running.add_survey_question(number=survey.thread.number, asked=asked, by=by)
     return survey
 
 
@@ -90,33 +90,35 @@ def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     """The same for a place."""
     survey = prepared(place, by, **more)
     number = survey.thread.number
-    sampling.announce(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
+    sampling.announce_sampling_method(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
-    sampling.draw(number=number, by=by, now=later(days=1))
+    sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
     return running.open_survey(number=number, by=by, now=later(days=1))
 
 
 def codes(survey: Survey) -> list[str]:
     """The codes of its invitations, in the order they were drawn."""
-    return [code_of(row) for row in Invitation.objects.filter(survey=survey).order_by("pk")]
+    return [get_invitation_code(row) for row in Invitation.objects.filter(survey=survey).order_by("pk")]
 
 
 def few(place: Place, by: Viewer) -> Survey:
     """A second one, answered by twelve, closed and published."""
-    return running.publish(number=closed(place, by).thread.number, by=by, now=later(days=4))
+    return running.publish_survey_results(number=closed(place, by).thread.number, by=by, now=later(days=4))
 
 
 def closed(place: Place, by: Viewer) -> Survey:
     """The same before it is published."""
     survey = prepared(place, by)
     number = survey.thread.number
-    sampling.announce(number=number, seed="又一句", total=12, fixed=False, by=by, now=NOON)
-    sampling.draw(number=number, by=by, now=later(days=1))
+    sampling.announce_sampling_method(number=number, seed="又一句", total=12, fixed=False, by=by, now=NOON)
+    sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
     running.open_survey(number=number, by=by, now=later(days=1))
     for code in codes(survey):
-        filled = Filled("60-74", {"q1": [1]})
-        answers.answer(number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
-    return running.close(number=number, by=by, now=later(days=3))
+        filled = FilledForm("60-74", {"q1": [1]})
+        answers.record_survey_answer(
+            number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2)
+        )
+    return running.close_survey(number=number, by=by, now=later(days=3))
 
 
 def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
@@ -124,15 +126,15 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     homes(total)
     survey = asked_of(place, by, total, open_door=True, **more)
     number = survey.thread.number
-    ages = rules.ages(18, 120)
+    ages = rules.list_age_groups(18, 120)
     figures = "\n".join(
         f"{code} {age} {people}" for code, people in (("GH", 300), ("YX", 500)) for age in [*ages, "户"]
     )
-    population.set_figures(
+    population.set_population_figures(
         within=place.path, rows=figures, starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
     )
     for turn, code in enumerate([*codes(survey), *[""] * 12]):
-        filled = Filled(
+        filled = FilledForm(
             age=ages[turn * turn % 4],
             values={
                 "q1": [turn % 5 // 2 + 1],
@@ -148,6 +150,8 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
             community=Place.objects.get(path="BG/GH/"),
         )
         door = "web" if code else "open"
-        answers.answer(number=number, code=code, filled=filled, door=door, by=ANONYMOUS, now=later(days=2))
-    running.close(number=number, by=by, now=later(days=3))
-    return running.publish(number=number, by=by, now=later(days=4))
+        answers.record_survey_answer(
+            number=number, code=code, filled=filled, door=door, by=ANONYMOUS, now=later(days=2)
+        )
+    running.close_survey(number=number, by=by, now=later(days=3))
+    return running.publish_survey_results(number=number, by=by, now=later(days=4))

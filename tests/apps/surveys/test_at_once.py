@@ -14,7 +14,7 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
 from mulin.apps.surveys.actions import answers, running
-from mulin.apps.surveys.actions.answers import Filled
+from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import SurveyAnswer
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import questions as rules
@@ -32,12 +32,12 @@ def queries(address: str) -> int:
     return len(asked)
 
 
-def press(number: str, code: str, filled: Filled, key: str) -> str:
+def press(number: str, code: str, filled: FilledForm, key: str) -> str:
     """Press the button of one form, and again whenever the database was busy for twenty seconds."""
     while True:
         with suppress(OperationalError):
             try:
-                answers.answer(
+                answers.record_survey_answer(
                     number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2), key=key
                 )
             except Refusal:
@@ -49,7 +49,7 @@ def at_once(many: int) -> None:
     world, twice = build(), many // 10
     surveys.homes(many // 2)
     survey = surveys.drawn(world, many)
-    number, ages = survey.thread.number, rules.ages(18, 120)
+    number, ages = survey.thread.number, rules.list_age_groups(18, 120)
     codes = surveys.codes(survey)
     assert len(set(codes)) == many
     work = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]
@@ -61,7 +61,7 @@ def at_once(many: int) -> None:
     def hand(which: int) -> None:
         start.wait()
         for turn, (code, age, choice) in enumerate(sent[which::HANDS]):
-            said[which].append(press(number, code, Filled(age, {"q1": [choice]}), f"form {which} {turn}"))
+            said[which].append(press(number, code, FilledForm(age, {"q1": [choice]}), f"form {which} {turn}"))
         connections.close_all()
 
     hands = [threading.Thread(target=hand, args=(which,)) for which in range(HANDS)]
@@ -72,15 +72,15 @@ def at_once(many: int) -> None:
 
     assert Counter(one for each in said for one in each) == {"kept": many, "refused": twice}
     assert SurveyAnswer.objects.values("invitation").distinct().count() == SurveyAnswer.objects.count() == many
-    assert {row["stratum"]: row["answered"] for row in asking.by_stratum(survey)} == dict(
+    assert {row["stratum"]: row["answered"] for row in asking.count_outcomes_by_stratum(survey)} == dict(
         Counter(survey.invitations.values_list("stratum", flat=True))
     )
-    assert asking.by_age(survey) == Counter(age for _code, age, _choice in work)
+    assert asking.count_answers_by_age(survey) == Counter(age for _code, age, _choice in work)
     kept = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
     assert Counter(kept) == Counter(choice for _code, _age, choice in work)
 
-    running.close(number=number, by=world.clerk, now=later(days=3))
-    done = running.publish(number=number, by=world.clerk, now=later(days=4))
+    running.close_survey(number=number, by=world.clerk, now=later(days=3))
+    done = running.publish_survey_results(number=number, by=world.clerk, now=later(days=4))
     first = done.published_results["questions"][0]
     assert sum(row["count"] for row in first["rows"]) == many
     other = surveys.few(world.street, world.clerk)

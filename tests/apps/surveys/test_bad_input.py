@@ -10,7 +10,7 @@ from django.db import connection
 from django.test import Client
 
 from mulin.apps.surveys.actions import answers
-from mulin.apps.surveys.actions.answers import Filled
+from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import questions as rules
@@ -22,7 +22,7 @@ from tests.browsers import signed_in
 from tests.world import World, build, later
 
 QUESTIONS = {one.kind: one for one in reversed(surveys.QUESTIONS)}
-FILLED = Filled("60-74", {"q1": [1]})
+FILLED = FilledForm("60-74", {"q1": [1]})
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ FILLED = Filled("60-74", {"q1": [1]})
     ],
 )
 def test_what_people_write_is_understood(kind: str, typed: str, read: list[int]) -> None:
-    assert rules.read(QUESTIONS[kind], typed) == read
+    assert rules.parse_question_answer(QUESTIONS[kind], typed) == read
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_what_people_write_is_understood(kind: str, typed: str, read: list[int])
 )
 def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -> None:
     with pytest.raises(Refusal, match=said):
-        rules.read(QUESTIONS[kind], typed)
+        rules.parse_question_answer(QUESTIONS[kind], typed)
 
 
 @pytest.mark.parametrize(
@@ -79,19 +79,19 @@ def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -
 )
 def test_ticks_in_one_go_where_some_options_have_two_digits(typed: str | list[str], read: list[int]) -> None:
     asked = rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
-    assert rules.read(asked, typed) == read
+    assert rules.parse_question_answer(asked, typed) == read
 
 
 def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
     asked = rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
     with pytest.raises(Refusal, match="“12”分不清是 1 2 还是 12"):
-        rules.read(asked, "12")
+        rules.parse_question_answer(asked, "12")
 
 
 @pytest.mark.parametrize("typed", ["1-3", "１－３", "1 - 3", "1—3", "1~3", "一到三", "5、1-3"])
 def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
     with pytest.raises(Refusal, match="1 3，或者 1 2 3。"):
-        rules.read(rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊")), typed)
+        rules.parse_question_answer(rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊")), typed)
 
 
 @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
 )
 def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, said: str) -> None:
     with pytest.raises(Refusal, match=said):
-        rules.read(rules.Question("q1", rules.AGREE, "同意不同意", tuple("甲乙丙")), typed)
+        rules.parse_question_answer(rules.Question("q1", rules.AGREE, "同意不同意", tuple("甲乙丙")), typed)
 
 
 @pytest.fixture
@@ -125,7 +125,7 @@ def test_a_code_of_another_survey_is_told_apart(world: World, survey: Survey) ->
     other.thread.save()
     code = surveys.codes(survey)[0]
     with pytest.raises(Refusal, match="另一份问卷"):
-        answers.answer(
+        answers.record_survey_answer(
             number=other.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
         )
 
@@ -185,7 +185,7 @@ def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World,
     assert 'name="instead"' in refused
     assert 'name="instead"' not in client.get(at).content.decode()
     assert client.post(at, {**typed, "instead": "on"}).status_code == 302
-    assert asking.counted(survey).get().values == '{"q1":[2]}'
+    assert asking.list_valid_answers(survey).get().values == '{"q1":[2]}'
 
 
 @pytest.mark.django_db(transaction=True)
@@ -197,7 +197,7 @@ def test_one_code_at_the_same_moment_counts_once() -> None:
 
     def press() -> None:
         try:
-            answers.answer(
+            answers.record_survey_answer(
                 number=survey.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
             )
             said.append("kept")

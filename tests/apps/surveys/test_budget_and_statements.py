@@ -12,7 +12,7 @@ from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.forms import QuestionForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import export
-from mulin.apps.surveys.queries.surveys import questions
+from mulin.apps.surveys.queries.surveys import list_survey_questions
 from mulin.apps.surveys.rules import results, spending
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core import priorities
@@ -29,9 +29,9 @@ BUDGET, AGREE = (replace(one, key=f"q{n}") for n, one in enumerate(LONG, 1))
 
 def give(survey: Survey, code: str, *, typed: bool, **sent: object) -> None:
     data = {"code": code, "age": "1", "door": "paper", **sent}
-    form = AnswerForm(data, survey=survey, questions=questions(survey), typed=typed)
+    form = AnswerForm(data, survey=survey, questions=list_survey_questions(survey), typed=typed)
     assert form.is_valid(), form.errors
-    answers.answer(
+    answers.record_survey_answer(
         number=survey.thread.number,
         code=code,
         filled=form.to_filled_form(),
@@ -42,8 +42,8 @@ def give(survey: Survey, code: str, *, typed: bool, **sent: object) -> None:
 
 
 def publish(survey: Survey, world: World) -> Survey:
-    running.close(number=survey.thread.number, by=world.clerk, now=later(days=3))
-    return running.publish(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    return running.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
 
 def test_a_budget_is_typed_in_square_metres() -> None:
@@ -96,7 +96,7 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
             < text.index("停车该收费")
         )
     assert "按年纪" not in page
-    assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.table(survey)]
+    assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.build_results_csv_rows(survey)]
     assert [row.ticks for row in priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0].rows] == [
         25,
         15,
@@ -107,17 +107,22 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
 @pytest.mark.parametrize(("rule", "chosen"), [("ticks", ("1", "2")), ("shares", ("1", "3"))])
 def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[str, ...]) -> None:
     asked = replace(BUDGET, costs=(400, 400, 300), rule=rule)
-    given = [results.Given("", "", "", {"q1": [1, 2]}, weight=1)] * 18 + [
-        results.Given("", "", "", {"q1": [3]}, weight=9)
+    given = [results.CountedAnswer("", "", "", {"q1": [1, 2]}, weight=1)] * 18 + [
+        results.CountedAnswer("", "", "", {"q1": [3]}, weight=9)
     ] * 12
-    assert spending.outcome(asked, results.question(asked, given, {}, weighted=True)["budget"]).chosen == chosen
-    assert "budget" not in results.question(asked, given, {}, weighted=False)
+    assert (
+        spending.parse_budget_outcome(
+            asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"]
+        ).chosen
+        == chosen
+    )
+    assert "budget" not in results.tabulate_question(asked, given, {}, weighted=False)
 
 
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
     asked = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
-    given = [results.Given("", "", "", {"q1": row}) for row in [[1, 2]] * 18 + [[3, 4]] * 12]
-    outcome = spending.outcome(asked, results.question(asked, given, {}, weighted=True)["budget"])
+    given = [results.CountedAnswer("", "", "", {"q1": row}) for row in [[1, 2]] * 18 + [[3, 4]] * 12]
+    outcome = spending.parse_budget_outcome(asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"])
     assert [
         row.name for row in priorities.build_budget_result("", asked.options, outcome).rows if "还够办" in row.why
     ] == ["丁"]
@@ -128,14 +133,16 @@ def test_a_few_ticks_count_and_cannot_be_worked_out(rule: str) -> None:
     asked: Question = replace(BUDGET, rule=rule)
     rows = [[1]] * 20 + [[1, 3]] * 14
     found = [
-        results.question(asked, [results.Given("", "", "", {"q1": row}) for row in rows + more], {}, weighted=True)
+        results.tabulate_question(
+            asked, [results.CountedAnswer("", "", "", {"q1": row}) for row in rows + more], {}, weighted=True
+        )
         for more in ([[2]] * 3 + [[1]], [[2]] * 4)
     ]
     assert found[0] == found[1]
 
 
 def test_at_a_talk_on_paper(world: World) -> None:
-    population.set_figures(
+    population.set_population_figures(
         within="BG/", rows="GH 户 300", starts_on=NOON.date(), source="普查", by=world.clerk, now=NOON
     )
     survey = prepared(world.gh, world.clerk, [AGREE])
@@ -144,7 +151,7 @@ def test_at_a_talk_on_paper(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     sheets = office.post(f"/desk/survey/{number}/forms/", {"what": "counter", "place": "BG/GH/", "copies": "十二"})
     assert text_of(sheets.content).count("停车该收费") == 12
-    short = AnswerForm({"q1": "1"}, survey=survey, questions=questions(survey), typed=True)
+    short = AnswerForm({"q1": "1"}, survey=survey, questions=list_survey_questions(survey), typed=True)
     assert "有 2 句，现在写了 1 个" in short.errors["q1"][0]
     for turn, code in enumerate(codes(survey)):
         give(survey, code, typed=True, q1="10" if turn else "21")

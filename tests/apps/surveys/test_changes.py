@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.surveys.actions import answers, running, sampling
-from mulin.apps.surveys.actions.answers import Filled
+from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import surveys as asking
@@ -49,7 +49,7 @@ def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, of
         office.post(do, {"question": "q6"})
     assert "不能移到它前面" in office.post(do, {"question": "q6"}, follow=True).content.decode()
     survey.refresh_from_db()
-    assert [one.key for one in asking.questions(survey)] == ["q1", "q6", "q2", "q3", "q4", "q5", "q7"]
+    assert [one.key for one in asking.list_survey_questions(survey)] == ["q1", "q6", "q2", "q3", "q4", "q5", "q7"]
 
 
 def test_people_get_some_days_more_and_never_fewer(world: World, office: Client) -> None:
@@ -72,19 +72,24 @@ def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client
     assert "最多改几个字" in office.post(at, {**sent, "text1": "带孩子和修东西"}).content.decode()
     assert office.post(at, sent).status_code == 302
     survey.refresh_from_db()
-    assert asking.questions(survey)[0].label == "家里最须要什么？"
+    assert asking.list_survey_questions(survey)[0].label == "家里最须要什么？"
 
 
 def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
     surveys.homes(4)
     survey = surveys.drawn(world, 4)
     number, (first, *_more) = survey.thread.number, surveys.codes(survey)
-    filled = Filled("60-74", {"q1": [1]})
-    answers.answer(number=number, code=first, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
+    filled = FilledForm("60-74", {"q1": [1]})
+    answers.record_survey_answer(number=number, code=first, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
     last = survey.invitations.last()
-    sampling.visit(pk=last.pk, outcome="refused", by=world.clerk, now=later(days=2))
-    assert [row.outcome for row in frames.doors(world.clerk, survey)] == ["waiting", "waiting", "refused", "answered"]
-    running.close(number=number, by=world.clerk, now=later(days=3))
+    sampling.record_visit_outcome(pk=last.pk, outcome="refused", by=world.clerk, now=later(days=2))
+    assert [row.outcome for row in frames.list_sample_invitations(world.clerk, survey)] == [
+        "waiting",
+        "waiting",
+        "refused",
+        "answered",
+    ]
+    running.close_survey(number=number, by=world.clerk, now=later(days=3))
 
 
 def test_who_draws_on_the_day_of_the_announcement_is_told_to_come_back(world: World, office: Client) -> None:

@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.surveys.actions import answers
-from mulin.apps.surveys.actions.answers import Filled
+from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.models import Voice
@@ -63,7 +63,7 @@ def test_a_question_is_deleted_only_after_its_page_has_named_it(world: World, of
     assert "删除“家里最需要什么" in office.get(f"{at}?do=remove&question=q1").text
     assert office.get(f"{at}?do=remove&question=q99")["Location"] == at
     office.post(f"{at}?do=remove&question=q1")
-    assert [one.key for one in asking.questions(Survey.objects.get())] == ["q2", "q3", "q4", "q5", "q7"]
+    assert [one.key for one in asking.list_survey_questions(Survey.objects.get())] == ["q2", "q3", "q4", "q5", "q7"]
 
 
 def test_a_worker_is_offered_nothing_that_only_its_leader_may_do(world: World, office: Client) -> None:
@@ -88,8 +88,8 @@ def test_a_door_is_marked_with_one_press_and_the_list_keeps_its_filter(world: Wo
 
 def test_a_comment_becomes_a_request_only_with_consent(world: World, office: Client) -> None:
     survey = surveys.drawn(world, 8)
-    number, filled = survey.thread.number, Filled("60-74", {"q1": [2]}, {"q7": "想有个食堂"})
-    answers.answer(
+    number, filled = survey.thread.number, FilledForm("60-74", {"q1": [2]}, {"q7": "想有个食堂"})
+    answers.record_survey_answer(
         number=number, code=surveys.codes(survey)[0], filled=filled, door="web", by=ANONYMOUS, now=later(days=2)
     )
     at = f"/desk/survey/{number}/words/"

@@ -15,7 +15,7 @@ from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import export
 from mulin.apps.surveys.rules import results
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.surveys.rules.results import Given, K
+from mulin.apps.surveys.rules.results import MIN_CELL_SIZE, CountedAnswer
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World
@@ -29,7 +29,7 @@ AGES, PLACES = ("18-34", "35-59", "60-74", "75+"), ("A/", "B/", "C/")
 GROUPS = {"age": lambda one: one.age, "place": lambda one: one.place}
 
 
-def answered(seed: int) -> list[Given]:
+def answered(seed: int) -> list[CountedAnswer]:
     """A few hundred equal answers, some of them rare."""
     chance = random.Random(seed)  # noqa: S311 - repeatable
     found = []
@@ -39,14 +39,14 @@ def answered(seed: int) -> list[Given]:
         if first in {1, 4}:
             values["q2"] = [chance.choices((1, 2, 3), (8, 4, 1))[0]]
         age, place = chance.choices(AGES, (30, 40, 12, 5))[0], chance.choices(PLACES, (60, 25, 6))[0]
-        found.append(Given(place, "all", age, values, weight=1_000_000))
+        found.append(CountedAnswer(place, "all", age, values, weight=1_000_000))
     return found
 
 
 class Attack:
     """All that is said, as equations over the true cells option × age × place × (second question)."""
 
-    def __init__(self, given: list[Given], published: list[dict]) -> None:
+    def __init__(self, given: list[CountedAnswer], published: list[dict]) -> None:
         self.cells = [
             (one, two, age, place)
             for one in (1, 2, 3, 4)
@@ -80,7 +80,7 @@ class Attack:
             self.read_table(table, 2 if by == "age" else 3, position)
 
     def read_table(self, table: dict, axis: int, position: int) -> None:
-        named = {name for name in table["groups"] if name != results.MERGED}
+        named = {name for name in table["groups"] if name != results.MERGED_GROUP}
         for place, (group, n) in enumerate(zip(table["groups"], table["n"], strict=True)):
             inside = {
                 cell
@@ -110,14 +110,14 @@ class Attack:
                             return cell[position] == number and (not axis or cell[axis] == name)
 
                         count = sum(n for cell, n in zip(self.cells, self.truth, strict=True) if which(cell))
-                        if 0 < count < K:
+                        if 0 < count < MIN_CELL_SIZE:
                             yield which, count
 
 
 @pytest.mark.parametrize("seed", range(24))
 def test_no_few_can_be_worked_out_by_subtraction(seed: int) -> None:
     given = answered(seed)
-    attack = Attack(given, results.together(ASKED, given, GROUPS, weighted=True))
+    attack = Attack(given, results.tabulate_all_questions(ASKED, given, GROUPS, weighted=True))
     assert np.array_equal(np.array(attack.left) @ np.array(attack.truth), attack.right), "what is said is true"
     tried = 0
     for which, count in attack.small():
@@ -131,10 +131,10 @@ def test_no_few_can_be_worked_out_by_subtraction(seed: int) -> None:
 @pytest.mark.parametrize("seed", range(24))
 def test_of_several_neither_the_few_who_chose_nor_the_few_who_did_not(seed: int) -> None:
     given = answered(seed)
-    plain = results.question(ASKED[2], given, GROUPS, weighted=True)
+    plain = results.tabulate_question(ASKED[2], given, GROUPS, weighted=True)
     for by, table in plain["by"].items():
         sizes = table["n"]
-        merged = results.merge([GROUPS[by](one) for one in given])
+        merged = results.merge_small_groups([GROUPS[by](one) for one in given])
         for label, line in zip(table["labels"], table["cells"], strict=True):
             number = ASKED[2].options.index(label) + 1
             counts = [
@@ -143,7 +143,7 @@ def test_of_several_neither_the_few_who_chose_nor_the_few_who_did_not(seed: int)
             ]
             hidden = [place for place, cell in enumerate(line) if cell < 0]
             assert all(
-                part == 0 or part >= K
+                part == 0 or part >= MIN_CELL_SIZE
                 for place, count in enumerate(counts)
                 if place not in hidden
                 for part in (count, sizes[place] - count)
@@ -151,28 +151,28 @@ def test_of_several_neither_the_few_who_chose_nor_the_few_who_did_not(seed: int)
             if hidden and len(hidden) < len(line):
                 yes, whole = sum(counts[place] for place in hidden), sum(sizes[place] for place in hidden)
                 assert len(hidden) > 1
-                assert min(yes, whole - yes) >= K
+                assert min(yes, whole - yes) >= MIN_CELL_SIZE
 
 
 def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
     """Of 23 people in the two, 21 chose: who knows that knows that hardly anybody did not."""
     sizes, chose = {"18-34": 12, "35-59": 11, "60-74": 40}, {"18-34": 11, "35-59": 10, "60-74": 20}
     given = [
-        Given("A/", "all", age, {"q3": [1] if n < chose[age] else [2]}, weight=1_000_000)
+        CountedAnswer("A/", "all", age, {"q3": [1] if n < chose[age] else [2]}, weight=1_000_000)
         for age, size in sizes.items()
         for n in range(size)
     ]
-    table = results.question(ASKED[2], given, GROUPS, weighted=True)["by"]["age"]
+    table = results.tabulate_question(ASKED[2], given, GROUPS, weighted=True)["by"]["age"]
     assert table["cells"][table["labels"].index("菜场")] == [-1, -1, -1]
 
 
 def test_numbers_say_nobodys_extreme() -> None:
     asked = Question("q1", "number", "?")
     numbers = [2] * 14 + [3] * 16 + [5] * 4 + [6] * 9 + [57]
-    given = [Given("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
-    plain = results.question(asked, given, {}, weighted=True)
+    given = [CountedAnswer("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
+    plain = results.tabulate_question(asked, given, {}, weighted=True)
     assert [(row["label"], row["count"]) for row in plain["rows"]] == [("2", 14), ("3", 16), ("≥5", 14)]
-    assert results.bands([1] * 3 + [4] * 9) == []
+    assert results.group_numbers_into_bands([1] * 3 + [4] * 9) == []
 
 
 def test_the_file_holds_what_the_page_holds(world: World) -> None:
@@ -181,7 +181,7 @@ def test_the_file_holds_what_the_page_holds(world: World) -> None:
     raw = client.get(f"/desk/survey/{done.thread.number}/answers.csv").content
     assert raw.startswith(b"\xef\xbb\xbf")
     head, *rows = csv.reader(io.StringIO(raw.decode("utf-8-sig")))
-    assert tuple(head) == export.HEADS
+    assert tuple(head) == export.CSV_HEADERS
     published = done.published_results
     first = published["questions"][0]
     whole = {row[5]: row for row in rows if row[:3] == ["sample", "q1", ""]}
@@ -189,7 +189,7 @@ def test_the_file_holds_what_the_page_holds(world: World) -> None:
         row["label"]: ("", "") if row["count"] < 0 else (str(row["count"]), str(row["permille"]))
         for row in first["rows"]
     }
-    assert all(int(row[6]) >= K for row in rows if row[6] and row[0] == "sample" and int(row[6]))
+    assert all(int(row[6]) >= MIN_CELL_SIZE for row in rows if row[6] and row[0] == "sample" and int(row[6]))
     hidden = sum(
         cell < 0
         for one in published["questions"]

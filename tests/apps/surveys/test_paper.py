@@ -14,7 +14,7 @@ from PIL import Image
 from mulin.apps.surveys.models import Invitation
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import results
-from mulin.apps.surveys.queries.surveys import code_of
+from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.core.records import qr_reading
 from mulin.engines import typeset
 from tests.apps.surveys import surveys
@@ -40,16 +40,20 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
 ) -> None:
     surveys.homes(3)
     survey = surveys.drawn(world, 6)
-    first = frames.doors(world.worker, survey)[0]
+    first = frames.list_sample_invitations(world.worker, survey)[0]
     Invitation.objects.filter(pk=first.pk).update(outcome="answered")
     printed: list[Any] = []
     whole = typeset.sheet
     monkeypatch.setattr(typeset, "sheet", lambda name, pieces: printed.extend(pieces) or whole(name, pieces))
     client = signed_in("gh-worker", "worker", world.gh)
     client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
-    waiting = frames.doors(world.worker, survey).filter(outcome="waiting")
-    assert [(one.to, one.code) for one in printed] == [(row.household.door.title, code_of(row)) for row in waiting]
-    assert len(printed) == frames.doors(world.worker, survey).count() - 1, "who has answered gets no second form"
+    waiting = frames.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
+    assert [(one.to, one.code) for one in printed] == [
+        (row.household.door.title, get_invitation_code(row)) for row in waiting
+    ]
+    assert len(printed) == frames.list_sample_invitations(world.worker, survey).count() - 1, (
+        "who has answered gets no second form"
+    )
 
 
 def test_a_form_for_whoever_comes_to_the_counter_belongs_to_that_counters_community(world: World) -> None:
@@ -72,7 +76,7 @@ def test_the_published_results_for_the_wall_are_bars_one_question_below_the_othe
     printed = signed_in("gh-worker", "worker", world.gh).get(f"/survey/{survey.thread.number}/results.pdf")
     assert printed.content.startswith(b"%PDF-")
     [poster] = pieces
-    shown = results.shown(survey)
+    shown = results.list_question_results(survey)
     headings = [f"{one.number}. {one.label}" for one in shown]
     assert [block.text for block in poster.blocks if isinstance(block, typeset.Heading)][:-1] == headings
     bars = [row for block in poster.blocks if isinstance(block, typeset.Bars) for row in block.rows]
@@ -102,9 +106,11 @@ def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(
     client = signed_in("gh-worker", "worker", world.gh)
     printed = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content
     photo = photographed_page(printed, tmp_path, turned=turned)
-    first = frames.doors(world.worker, survey).first()
-    assert qr_reading.read_qr_codes(photo) == [f"http://testserver/survey/{number}/answer/#{code_of(first)}"]
+    first = frames.list_sample_invitations(world.worker, survey).first()
+    assert qr_reading.read_qr_codes(photo) == [
+        f"http://testserver/survey/{number}/answer/#{get_invitation_code(first)}"
+    ]
     file = SimpleUploadedFile("x.jpg", photo)
     found = client.post("/desk/paper/", {"code": "", "photo": file}).headers["Location"]
     assert found.startswith(f"/desk/survey/{number}/stack/")
-    assert found.endswith(f"#{code_of(first)}")
+    assert found.endswith(f"#{get_invitation_code(first)}")

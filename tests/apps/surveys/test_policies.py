@@ -82,7 +82,7 @@ def test_answer(town):
     check: words
         any     STAFF
     """,
-    words=lambda viewer, row: row in surveys.words(viewer, row.answer.survey),
+    words=lambda viewer, row: row in surveys.list_readable_comments(viewer, row.answer.survey),
 )
 def test_free_text(town):
     answer = town.make(SurveyAnswer, survey=town.make(Survey, place=town.street))
@@ -95,7 +95,7 @@ def test_free_text(town):
     check: doors
         any     STAFF
     """,
-    doors=lambda viewer, row: row in frame.doors(viewer, row.survey),
+    doors=lambda viewer, row: row in frame.list_sample_invitations(viewer, row.survey),
 )
 def test_drawn_door(town):
     survey = town.make(Survey, place=town.street)

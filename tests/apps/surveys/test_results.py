@@ -9,13 +9,13 @@ import pytest
 from django.test import Client
 
 from mulin.apps.surveys.actions import running
-from mulin.apps.surveys.actions.running import digest
+from mulin.apps.surveys.actions.running import compute_text_sha256
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import results as survey_shown
-from mulin.apps.surveys.queries.surveys import population, weighed
+from mulin.apps.surveys.queries.surveys import list_population_figures, weight_sample_answers
 from mulin.apps.surveys.rules import results as survey_results
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.surveys.rules.results import Given
+from mulin.apps.surveys.rules.results import CountedAnswer
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
@@ -29,7 +29,7 @@ def done(world: World) -> Survey:
 
 def test_what_is_published_is_what_the_register_quotes(done: Survey) -> None:
     quoted = json.loads(Entry.objects.get(verb="survey_published").payload)
-    assert quoted["digest"] == digest(done.results)
+    assert quoted["digest"] == compute_text_sha256(done.results)
     assert quoted["n"] == done.published_results["n"] == 60
 
 
@@ -51,24 +51,24 @@ def test_everybody_reads_the_results_and_nobody_the_words(done: Survey) -> None:
 def test_too_few_answers_are_not_worked_out(world: World) -> None:
     surveys.homes(10)
     survey = surveys.drawn(world, 8)
-    running.close(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     with pytest.raises(Refusal, match="不到 10 份"):
-        running.publish(number=survey.thread.number, by=world.clerk, now=later(days=3))
+        running.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
 
 @pytest.mark.parametrize(
     ("band", "said"), [("≤5", "5 次和以下"), ("6-10", "6 到 10 次"), ("≥19", "19 次和以上"), ("0", "0 次")]
 )
 def test_a_band_of_numbers_reads_as_one_says_it(band: str, said: str) -> None:
-    assert survey_shown.band(band, "次") == said
+    assert survey_shown.format_number_band(band, "次") == said
 
 
 def test_doubt_is_said_in_plain_words() -> None:
     sure = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
-    assert survey_shown.doubt(sure) == "上下 6 个点"
-    assert survey_shown.doubt(sure | {"permille": 20, "low": 8, "high": 51}) == "在 0% 到 6% 之间"
-    assert "看个大概" in survey_shown.doubt(sure | {"sure": False})
-    assert not survey_shown.doubt({"label": "", "count": 99, "permille": 623})
+    assert survey_shown.describe_margin_of_error(sure) == "上下 6 个点"
+    assert survey_shown.describe_margin_of_error(sure | {"permille": 20, "low": 8, "high": 51}) == "在 0% 到 6% 之间"
+    assert "看个大概" in survey_shown.describe_margin_of_error(sure | {"sure": False})
+    assert not survey_shown.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
 
 
 def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(done: Survey) -> None:
@@ -82,7 +82,7 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(don
         }
     }
     done.results = json.dumps(results)
-    cross = survey_shown.shown(done)[0].crosses[0]
+    cross = survey_shown.list_question_results(done)[0].crosses[0]
     assert cross.heads == [("35 到 59 岁", 30)]
     assert cross.rows == [("吃饭", [(61, "35 到 59 岁")]), ("看病", [(39, "35 到 59 岁")])]
     assert cross.less
@@ -90,22 +90,26 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(don
 
 def test_a_few_are_never_shown_in_a_question() -> None:
     asked = Question("q1", "one", "?", options=("甲", "乙", "丙"))
-    given = [Given("A/", "A", "18-34", {"q1": [1 if n < 40 else 2 if n < 52 else 3]}, 1_000_000) for n in range(55)]
-    found = survey_results.question(asked, given, {}, weighted=True)
+    given = [
+        CountedAnswer("A/", "A", "18-34", {"q1": [1 if n < 40 else 2 if n < 52 else 3]}, 1_000_000) for n in range(55)
+    ]
+    found = survey_results.tabulate_question(asked, given, {}, weighted=True)
     assert [row["count"] for row in found["rows"]] == [40, -1, -1]
-    assert survey_results.question(asked, given[:9], {}, weighted=True)["n"] == -1
+    assert survey_results.tabulate_question(asked, given[:9], {}, weighted=True)["n"] == -1
 
 
 def test_base_weights_follow_the_strata() -> None:
-    given = [Given("A/", "big", "18-34", {})] * 2 + [Given("A/", "small", "18-34", {})] * 2
-    weights, unseen = survey_results.weigh(given, survey_results.Known({}, {"big": 300, "small": 100}))
+    given = [CountedAnswer("A/", "big", "18-34", {})] * 2 + [CountedAnswer("A/", "small", "18-34", {})] * 2
+    weights, unseen = survey_results.compute_answer_weights(
+        given, survey_results.PopulationTotals({}, {"big": 300, "small": 100})
+    )
     assert weights.weights == (1_500_000, 1_500_000, 500_000, 500_000)
     assert unseen == [993_334, 993_334, 980_000, 980_000]
 
 
 def test_where_people_are_counted_an_answer_stands_for_those_she_was_picked_among() -> None:
-    given = [Given("A/", "all", "18-34", {}, adults=adults) for adults in (1, 3)]
-    weights, unseen = survey_results.weigh(given, survey_results.Known({}, {"all": 4}))
+    given = [CountedAnswer("A/", "all", "18-34", {}, adults=adults) for adults in (1, 3)]
+    weights, unseen = survey_results.compute_answer_weights(given, survey_results.PopulationTotals({}, {"all": 4}))
     assert weights.weights == (500_000, 1_500_000)
     assert unseen == [500_000, 833_334]
 
@@ -118,14 +122,14 @@ def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
     world: World, counting: str, said: str, ages: int
 ) -> None:
     done = surveys.finished(world.street, world.clerk, 60, counting=counting)
-    assert len({figure.age for figure in population(done) if figure.age}) == ages
-    assert {figure.counting for figure in population(done)} == {counting}
-    given, _weights = weighed(done)
+    assert len({figure.age for figure in list_population_figures(done) if figure.age}) == ages
+    assert {figure.counting for figure in list_population_figures(done)} == {counting}
+    given, _weights = weight_sample_answers(done)
     by_place: Counter[str] = Counter()
     for one in given:
         by_place[one.place] += one.weight
     known: Counter[str] = Counter()
-    for figure in population(done):
+    for figure in list_population_figures(done):
         known[figure.place_path] += figure.count
     for place, count in known.items():
         assert abs(by_place[place] / sum(by_place.values()) - count / sum(known.values())) < 1e-3

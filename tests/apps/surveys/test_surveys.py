@@ -13,7 +13,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.surveys.actions import answers, changes, running, sampling
-from mulin.apps.surveys.actions.answers import Filled
+from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.models import Voice
@@ -33,9 +33,9 @@ Door = SurveyAnswer.Door
 
 def say(survey: Survey, code: str, door: str = Door.WEB, **more: object) -> SurveyAnswer | None:
     world_by = more.pop("by", ANONYMOUS)
-    filled = more.pop("filled", Filled(age="60-74", values={"q1": [1], "q6": [2]}, words={"q7": "想有个食堂"}))
+    filled = more.pop("filled", FilledForm(age="60-74", values={"q1": [1], "q6": [2]}, words={"q7": "想有个食堂"}))
     now = more.pop("now", later(days=2))
-    return answers.answer(
+    return answers.record_survey_answer(
         number=survey.thread.number, code=code, filled=filled, door=door, by=world_by, now=now, **more
     )
 
@@ -53,7 +53,7 @@ def test_three_doors_lead_into_one_count(world: World, survey: Survey) -> None:
     say(survey, codes[-1].lower().replace("-", " "))
     say(survey, own[0], Door.PAPER, by=world.worker)
     say(survey, own[1], Door.PHONE, by=world.worker, proxy=True)
-    counts = asking.counts(survey)
+    counts = asking.count_survey_responses(survey)
     assert counts.by_door == {"web": 1, "paper": 1, "phone": 1}
     assert (counts.asked, counts.answered, counts.waiting) == (24, 3, 21)
     assert SurveyAnswer.objects.get(door=Door.PHONE).by == world.worker.ref
@@ -77,13 +77,13 @@ def test_her_own_answer_replaces_what_was_given_for_her_and_not_the_other_way(wo
     assert own is not None
     first.refresh_from_db()
     assert first.replaced_at == later(days=2)
-    assert [row.pk for row in asking.counted(survey)] == [own.pk]
+    assert [row.pk for row in asking.list_valid_answers(survey)] == [own.pk]
     with pytest.raises(Refusal):
         say(survey, code, Door.PHONE, by=world.clerk, proxy=True)
 
 
 def test_what_was_not_asked_is_not_kept(survey: Survey) -> None:
-    kept = say(survey, surveys.codes(survey)[0], filled=Filled("18-34", {"q1": [2], "q6": [1]}))
+    kept = say(survey, surveys.codes(survey)[0], filled=FilledForm("18-34", {"q1": [2], "q6": [1]}))
     assert kept is not None
     assert json.loads(kept.values) == {"q1": [2]}
 
@@ -91,7 +91,7 @@ def test_what_was_not_asked_is_not_kept(survey: Survey) -> None:
 def test_codes_and_ties_are_destroyed_ten_minutes_after_the_close(world: World, survey: Survey) -> None:
     code = surveys.codes(survey)[0]
     say(survey, code)
-    running.close(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     tick(later(days=3, minutes=10))
     assert set(surveys.codes(survey)) == {""}
     assert not Invitation.objects.exclude(code_mac=None).exists()
@@ -103,7 +103,7 @@ def test_codes_and_ties_are_destroyed_ten_minutes_after_the_close(world: World, 
 
 def test_entries_hold_counts_and_no_words(world: World, survey: Survey) -> None:
     say(survey, surveys.codes(survey)[0])
-    running.close(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     lines = Entry.objects.filter(thread=survey.thread).order_by("seq")
     assert [line.verb for line in lines] == [
         "survey_made",
@@ -117,21 +117,21 @@ def test_entries_hold_counts_and_no_words(world: World, survey: Survey) -> None:
 
 
 def worded(number: str, *texts: str, by: Viewer) -> None:
-    changes.correct_wording(number=number, question="q1", texts=texts, by=by, now=later(days=2))
+    changes.correct_question_typos(number=number, question="q1", texts=texts, by=by, now=later(days=2))
 
 
 def test_questions_stand_once_open_but_a_slip_of_the_pen_is_put_right(world: World, survey: Survey) -> None:
     number = survey.thread.number
     with pytest.raises(Refusal):
-        running.add_question(number=number, asked=surveys.QUESTIONS[0], by=world.clerk)
+        running.add_survey_question(number=number, asked=surveys.QUESTIONS[0], by=world.clerk)
     with pytest.raises(Refusal, match="错别字"):
         worded(number, "谁来办？", "吃饭", "看病", "有人说话", by=world.clerk)
     with pytest.raises(Refusal, match="没有改"):
         worded(number, "家里最需要什么？", "吃饭", "看病", "有人说话", by=world.clerk)
     worded(number, "家里最须要什么？", "吃饭", "看病", "有人说说话", by=world.clerk)
     survey.refresh_from_db()
-    assert asking.questions(survey)[0].label == "家里最须要什么？"
-    assert asking.questions(survey)[0].options[2] == "有人说说话"
+    assert asking.list_survey_questions(survey)[0].label == "家里最须要什么？"
+    assert asking.list_survey_questions(survey)[0].options[2] == "有人说说话"
     assert survey.wording == 2
     said = [json.loads(entry.payload)["was"] for entry in Entry.objects.filter(verb="survey_corrected").order_by("seq")]
     assert said == ["家里最需要什么？", "有人说话"]
@@ -142,22 +142,24 @@ def test_the_sample_waits_for_a_code_nobody_knew(world: World) -> None:
     survey = surveys.made(world)
     number = survey.thread.number
     with pytest.raises(Refusal, match="先公布"):
-        sampling.draw(number=number, by=world.clerk, now=later())
-    sampling.announce(number=number, seed="柿子", total=4, fixed=True, by=world.clerk, now=later())
+        sampling.draw_survey_sample(number=number, by=world.clerk, now=later())
+    sampling.announce_sampling_method(number=number, seed="柿子", total=4, fixed=True, by=world.clerk, now=later())
     with pytest.raises(Refusal, match="明天"):
-        sampling.draw(number=number, by=world.clerk, now=later())
+        sampling.draw_survey_sample(number=number, by=world.clerk, now=later())
 
 
 def test_the_words_the_sample_is_drawn_with_are_read_by_everybody_before(world: World) -> None:
     surveys.homes(20)
     number = surveys.prepared(world.street, world.clerk).thread.number
-    sampling.announce(number=number, seed="秋天的柿子", total=24, fixed=False, by=world.clerk, now=later())
+    sampling.announce_sampling_method(
+        number=number, seed="秋天的柿子", total=24, fixed=False, by=world.clerk, now=later()
+    )
     assert "公布了怎么抽样：“秋天的柿子”，抽 24 户" in Client().get("/register/").content.decode()
 
 
 def test_those_who_may_not_are_told_nothing(world: World, survey: Survey) -> None:
     with pytest.raises(Http404):
-        running.close(number=survey.thread.number, by=world.worker, now=later(days=3))
+        running.close_survey(number=survey.thread.number, by=world.worker, now=later(days=3))
     elsewhere = next(
         code
         for code, row in zip(surveys.codes(survey), survey.invitations.order_by("pk"), strict=True)
@@ -170,11 +172,15 @@ def test_those_who_may_not_are_told_nothing(world: World, survey: Survey) -> Non
 def test_free_words_become_a_voice_once(world: World, survey: Survey) -> None:
     say(survey, surveys.codes(survey)[0])
     row = SurveyWords.objects.get()
-    slip = answers.carry_on(pk=row.pk, place=world.gh, speaker=answers.Speaker(), by=world.clerk, now=later(days=3))
+    slip = answers.convert_comment_to_voice(
+        pk=row.pk, place=world.gh, speaker=answers.Speaker(), by=world.clerk, now=later(days=3)
+    )
     assert slip.voice.channel == "survey"
     assert slip.voice.words.text == "想有个食堂"
     with pytest.raises(Refusal, match=slip.voice.thread.number):
-        answers.carry_on(pk=row.pk, place=world.gh, speaker=answers.Speaker(), by=world.clerk, now=later(days=3))
+        answers.convert_comment_to_voice(
+            pk=row.pk, place=world.gh, speaker=answers.Speaker(), by=world.clerk, now=later(days=3)
+        )
 
 
 def test_who_wants_an_answer_to_her_words_has_a_number_and_a_slip_and_stays_unknown(
@@ -229,7 +235,7 @@ def test_a_survey_that_was_never_published_expires_too(
 ) -> None:
     for code in surveys.codes(survey)[:answered]:
         say(survey, code)
-    running.close(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     classes = {one.name: one for one in retention.list_data_categories()}
     office = signed_in("office-1", "office", world.street)
 

@@ -28,16 +28,16 @@ def test_reopened_the_codes_work_and_nobody_answers_twice(world: World) -> None:
     page = signed_in("office-1", "office", world.street).get(f"/desk/survey/{survey.thread.number}/?do=close").text
     assert "份数太少" in page
     assert "确认结束回收" not in page
-    running.close(**how, now=later(days=3))
-    running.untie_due(now=later(days=3, minutes=9))
-    running.reopen(**how, now=later(days=3, minutes=9))
-    running.untie_due(now=later(days=4))
+    running.close_survey(**how, now=later(days=3))
+    running.finalize_closed_surveys(now=later(days=3, minutes=9))
+    running.reopen_survey(**how, now=later(days=3, minutes=9))
+    running.finalize_closed_surveys(now=later(days=4))
     say(survey, second, now=later(days=4))
     with pytest.raises(Refusal, match="已经答过"):
         say(survey, first, now=later(days=4))
-    running.close(**how, now=later(days=5))
+    running.close_survey(**how, now=later(days=5))
     with pytest.raises(Refusal, match="十分钟"):
-        running.reopen(**how, now=later(days=5, minutes=10))
+        running.reopen_survey(**how, now=later(days=5, minutes=10))
     assert not to_publish(world)
 
 

@@ -8,9 +8,9 @@ import pytest
 from django.utils import translation
 
 from mulin.apps.surveys.answer_form import AnswerForm
-from mulin.apps.surveys.forms import QuestionForm, WordingForm
+from mulin.apps.surveys.forms import QuestionForm, TypoCorrectionForm
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries.surveys import worded
+from mulin.apps.surveys.queries.surveys import list_localized_questions
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import yearly
 from mulin.core.refusals import Refusal
@@ -20,8 +20,8 @@ def scale(low: str, high: str) -> rules.Question:
     form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
     assert form.is_valid()
     asked = form.question()
-    rules.check(asked, [])
-    return rules.question(json.loads(json.dumps(asked.plain())))
+    rules.require_valid_question(asked, [])
+    return rules.parse_stored_question(json.loads(json.dumps(asked.plain())))
 
 
 @pytest.mark.parametrize("typed", [False, True])
@@ -30,7 +30,7 @@ def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
     field = str(AnswerForm(survey=Survey(), questions=[asked], typed=typed)[asked.key].as_field_group())
     assert field.index("1 太贵了") < field.index("5 很合适")
     assert "很不好" not in field
-    assert "太贵了" in str(WordingForm(asked=asked))
+    assert "太贵了" in str(TypoCorrectionForm(asked=asked))
 
 
 def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
@@ -44,5 +44,7 @@ def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
 def test_only_the_yearly_questions_are_translated() -> None:
     stored = json.dumps([one.plain() for one in yearly.QUESTIONS])
     with translation.override("en"):
-        assert all(text.isascii() for one in worded(Survey(questions=stored, yearly=1)) for text in one.texts)
-        assert worded(Survey(questions=stored)) == list(yearly.QUESTIONS)
+        assert all(
+            text.isascii() for one in list_localized_questions(Survey(questions=stored, yearly=1)) for text in one.texts
+        )
+        assert list_localized_questions(Survey(questions=stored)) == list(yearly.QUESTIONS)

@@ -20,5 +20,5 @@ def world() -> World:
 @pytest.fixture
 def card(world: World) -> Holder:
     """李志强 holds two hours."""
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     return Holder.objects.get(person=world.li)

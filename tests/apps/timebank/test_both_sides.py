@@ -14,7 +14,7 @@ from mulin.apps.timebank.actions import (
     helping,
     moving,
 )
-from mulin.apps.timebank.actions.helping import Plan
+from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, Posting
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import seen_by, tasks
@@ -26,45 +26,45 @@ NOW = later(days=3)
 
 
 def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world: World) -> None:
-    said = Plan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    row = helping.plan(said=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON)
-    helping.given(row=row, began=said.starts, ended=said.ends, by=seen_by(world.li), now=NOW)
-    helping.confirm(row=row, by=seen_by(world.wang), now=NOW)
+    said = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
+    row = helping.plan_help(said=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON)
+    helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=seen_by(world.li), now=NOW)
+    helping.confirm_help(row=row, by=seen_by(world.wang), now=NOW)
     for arranger in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="安排"):
-            claims.approve(row=row, by=arranger, now=NOW)
-        assert claims.approve_many(uuids=[row.uuid], by=arranger, now=NOW)
-    assert claims.approve(row=row, by=world.clerk, now=NOW).state == "credited"
+            claims.approve_help(row=row, by=arranger, now=NOW)
+        assert claims.approve_help_batch(uuids=[row.uuid], by=arranger, now=NOW)
+    assert claims.approve_help(row=row, by=world.clerk, now=NOW).state == "credited"
 
 
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
     both = replace(world.clerk, person=str(world.li.uuid))
-    moving.donate(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
+    moving.donate_to_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
     with pytest.raises(Refusal, match="您自己"):
-        moving.take_back(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
-    accounts.switch(row=card, kind="freeze", by=world.worker, now=NOW)
+        moving.reverse_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
+    accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="您自己"):
-        accounts.switch(row=card, kind="thaw", by=both, now=NOW)
+        accounts.freeze_or_thaw_account(row=card, kind="thaw", by=both, now=NOW)
 
 
 @pytest.mark.usefixtures("card")
 def test_each_community_signs_its_own_line(world: World) -> None:
     Help.objects.update(home_path=world.yx.path)
-    row = clearing.draw_up(by=world.clerk, now=NOW)
+    row = clearing.create_settlement(by=world.clerk, now=NOW)
     street = replace(third(world), grants=world.clerk.grants)
     everywhere = world.worker.grants + world.stranger.grants + world.clerk.grants
     signer, drawer = replace(world.worker, grants=everywhere), replace(world.clerk, grants=everywhere)
-    clearing.sign(row=row, path=world.gh.path, by=signer, now=NOW)
+    clearing.sign_settlement(row=row, path=world.gh.path, by=signer, now=NOW)
     assert [len(tasks(who, "hours.clearing")) for who in (world.worker, world.stranger, street)] == [0, 1, 1]
     for who, refused in ((street, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):
         with pytest.raises(refused):
-            clearing.sign(row=row, path=world.yx.path, by=who, now=NOW)
-    clearing.sign(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
+            clearing.sign_settlement(row=row, path=world.yx.path, by=who, now=NOW)
+    clearing.sign_settlement(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
     with pytest.raises(Refusal, match="银杏里社区还没有签"):
-        clearing.agree(row=row, by=street, now=NOW)
-    clearing.sign(row=row, path=world.yx.path, by=world.stranger, now=NOW)
+        clearing.post_settlement(row=row, by=street, now=NOW)
+    clearing.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
     for who in (signer, drawer):
         with pytest.raises(Refusal, match="另一位同事"):
-            clearing.agree(row=row, by=who, now=NOW)
-    assert clearing.agree(row=row, by=street, now=NOW).agreed_at
+            clearing.post_settlement(row=row, by=who, now=NOW)
+    assert clearing.post_settlement(row=row, by=street, now=NOW).agreed_at
     assert not findings()

@@ -29,7 +29,7 @@ class Town:
 
     def __init__(self, world: World, clock: list[datetime]) -> None:  # noqa: F811
         self.world, self.clock = world, clock
-        claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+        claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
         self.card = Holder.objects.select_related("person").get(person=world.li)
         self.phone = by_card(world.li)
         self.late = confirmed(world, 1, 60)  # given before he died, not approved yet
@@ -85,7 +85,7 @@ def test_nobody_uses_it_any_more(town: Town) -> None:
 def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
     world = town.world  # noqa: F811
     with pytest.raises(Refusal, match="对方已经不在这里住了"):
-        applying.apply(person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker,
+        applying.create_card_application(person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker,
                        now=DIED)  # fmt: skip
     when = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
     for pair in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
@@ -119,7 +119,7 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     assert early.status_code == 422
     assert "还有 1 次帮忙等着确认或批准" in early.content.decode()
     assert town.balance() == 120
-    claims.approve(row=town.late, by=third(world), now=DIED)
+    claims.approve_help(row=town.late, by=third(world), now=DIED)
     assert town.balance() == 180
     assert other.post(asked, {"do": "agree"}).status_code == 302
     hers = Account.objects.get(pk=Holder.objects.get(person=world.wang).account)
@@ -148,7 +148,7 @@ def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
     Person.objects.filter(pk=town.world.wang.pk).update(left_on=DIED.date())
     town.world.wang.refresh_from_db()
     with pytest.raises(Refusal, match="对方已经不在这里住了"):
-        applying.apply(person=town.world.li, kind="close", minutes=0, to=town.world.wang, relation="spouse",
+        applying.create_card_application(person=town.world.li, kind="close", minutes=0, to=town.world.wang, relation="spouse",
                        by=town.world.worker, now=DIED)  # fmt: skip
-    claims.approve(row=town.late, by=third(town.world), now=DIED)
-    assert closing.close(row=town.card, by=town.world.worker, now=DIED) == (0, 180)
+    claims.approve_help(row=town.late, by=third(town.world), now=DIED)
+    assert closing.close_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)

@@ -13,10 +13,10 @@ from django.utils import timezone
 from mulin.apps.care.actions import visits
 from mulin.apps.timebank import book, checks
 from mulin.apps.timebank.actions import claims, helping, ruling
-from mulin.apps.timebank.actions.helping import Plan
+from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Account, Help, Holder
-from mulin.apps.timebank.queries.rules import chosen
-from mulin.apps.timebank.queries.statement import statement_of
+from mulin.apps.timebank.queries.rules import summarise_rule_set
+from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core import events
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -43,8 +43,8 @@ def third(world: World) -> Viewer:
 
 
 def planned(world: World, hours: int = 2, start: int = 24) -> Help:
-    said = Plan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
-    return helping.plan(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    said = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
+    return helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
@@ -52,24 +52,24 @@ def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> 
     row = planned(world, hours, start)
     assert row.planned_from
     begun, over = row.planned_from - timedelta(minutes=early), row.planned_until
-    helping.given(row=row, began=begun, ended=over, by=as_resident(world.li), now=over)
-    return helping.confirm(row=row, by=as_resident(world.wang), now=over)
+    helping.record_help_given(row=row, began=begun, ended=over, by=as_resident(world.li), now=over)
+    return helping.confirm_help(row=row, by=as_resident(world.wang), now=over)
 
 
 def findings() -> list[str]:
-    every = [*checks._ledger(), *checks._rules(), *checks._credited()]
+    every = [*checks._verify_ledger(), *checks._verify_rule_coverage(), *checks._verify_credited_help()]
     return [step.what for step in every if not isinstance(step, int)]
 
 
 def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> None:
     row = confirmed(world)
     assert row.state == State.CONFIRMED
-    row = claims.approve(row=row, by=world.colleague, now=later(hours=30))
+    row = claims.approve_help(row=row, by=world.colleague, now=later(hours=30))
     assert (row.state, row.minutes) == (State.CREDITED, 120)
-    card = statement_of(Holder.objects.get(person=world.li).account)
+    card = build_card_statement(Holder.objects.get(person=world.li).account)
     assert (card.balance, [line.minutes for line in card.lines]) == (120, [120])
     assert "上门看望" in card.lines[0].what
-    again = claims.approve(row=row, by=world.worker, now=later(hours=31))
+    again = claims.approve_help(row=row, by=world.worker, now=later(hours=31))
     assert (again.approver, Account.objects.get(pk=book.ISSUE).posted) == (row.approver, -120)
     assert not findings()
 
@@ -79,41 +79,45 @@ def test_a_pile_is_approved_at_once_and_each_is_judged_for_itself(world: World) 
     waits, own, over = planned(world, 1, 90), planned(world, 1, 72), later(days=4)
     more = confirmed(world, 1, 57)
     pile = [row.uuid for row in (fine, same_hours, too_much, more, waits, own)]
-    helping.given(row=own, began=own.planned_from, ended=own.planned_until, by=world.colleague, now=over, signed=True)
-    refused = {row.uuid: why for row, why in claims.approve_many(uuids=pile, by=world.colleague, now=over)}
+    helping.record_help_given(
+        row=own, began=own.planned_from, ended=own.planned_until, by=world.colleague, now=over, signed=True
+    )
+    refused = {row.uuid: why for row, why in claims.approve_help_batch(uuids=pile, by=world.colleague, now=over)}
     assert refused.keys() == {same_hours.uuid, more.uuid, own.uuid}
     assert "另一位同事" in refused[own.uuid]
     assert "同一段时间" in refused[same_hours.uuid]
     assert "一天最多记 8 小时" in refused[more.uuid]
-    assert statement_of(Holder.objects.get(person=world.li).account).balance == 600
+    assert build_card_statement(Holder.objects.get(person=world.li).account).balance == 600
     states = dict(Help.objects.values_list("uuid", "state"))
     assert [states[one] for one in pile] == ["credited", "confirmed", "credited", "confirmed", "planned", "confirmed"]
-    assert len(claims.approve_many(uuids=pile, by=world.colleague, now=over)) == 3
+    assert len(claims.approve_help_batch(uuids=pile, by=world.colleague, now=over)) == 3
     assert not findings()
 
 
 def test_nobody_who_had_a_part_approves(world: World) -> None:
     row = planned(world)
-    helping.given(row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=row.planned_until)
+    helping.record_help_given(
+        row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=row.planned_until
+    )
     with pytest.raises(Refusal, match="以外的人来确认"):
-        helping.confirm(row=row, by=world.worker, now=row.planned_until)
-    row = helping.confirm(row=row, by=world.colleague, now=row.planned_until)
+        helping.confirm_help(row=row, by=world.worker, now=row.planned_until)
+    row = helping.confirm_help(row=row, by=world.colleague, now=row.planned_until)
     for somebody in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="另一位同事"):
-            claims.approve(row=row, by=somebody, now=later(days=3))
+            claims.approve_help(row=row, by=somebody, now=later(days=3))
     for outsider in (world.stranger, as_resident(world.li), as_resident(world.wang)):
         with pytest.raises(Http404):
-            claims.approve(row=row, by=outsider, now=later(days=3))
+            claims.approve_help(row=row, by=outsider, now=later(days=3))
     assert not Holder.objects.exists()
-    assert claims.approve(row=row, by=third(world), now=later(days=3)).state == State.CREDITED
+    assert claims.approve_help(row=row, by=third(world), now=later(days=3)).state == State.CREDITED
 
 
 def test_what_was_not_planned_is_not_help(world: World) -> None:
-    said = Plan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
+    said = HelpPlan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
     with pytest.raises(Refusal, match="事先约好"):
-        helping.plan(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="同一个人"):
-        helping.plan(said=replace(said, served=world.li), place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.plan_help(said=replace(said, served=world.li), place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
@@ -124,11 +128,11 @@ def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
     assert row.planned_from
     assert row.planned_until
     half = timedelta(minutes=30)
-    said = Plan("visit", world.li, world.wang, row.planned_from - half, row.planned_until - half)
-    again = helping.plan(said=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
+    said = HelpPlan("visit", world.li, world.wang, row.planned_from - half, row.planned_until - half)
+    again = helping.plan_help(said=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
     assert again.planned_from == said.starts, "another time for the same help is no second one"
     with pytest.raises(Refusal, match="不能约两次"):
-        helping.plan(
+        helping.plan_help(
             said=replace(said, ends=said.ends + 2 * half), place_path=world.gh.path, row=row, by=world.worker, now=NOON
         )
 
@@ -137,17 +141,19 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
-    visits.plan(pair=pair, starts_at=later(hours=24), minutes=60, service="company", by=world.worker, now=NOON)
+    visits.plan_visit(pair=pair, starts_at=later(hours=24), minutes=60, service="company", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不能约两次"):
         planned(world)
     planned(world, 1, 30)
     with pytest.raises(Refusal, match="不能约两次"):
-        visits.plan(pair=pair, starts_at=later(hours=30), minutes=30, service="company", by=world.worker, now=NOON)
+        visits.plan_visit(
+            pair=pair, starts_at=later(hours=30), minutes=30, service="company", by=world.worker, now=NOON
+        )
 
 
 def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     day = later(days=2).date()
-    ruling.choose(pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON)
+    ruling.adopt_rule_pack(pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON)
     planned(world, start=24 * 5)
     with pytest.raises(Refusal, match="3月8日还没有时间银行的规则"):
         planned(world, start=24 * 6)
@@ -164,7 +170,9 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
 
 
 def test_what_she_asked_for_is_what_is_arranged(world: World) -> None:
-    asked = helping.ask(person=world.wang, service="visit", words="", offers=False, by=world.worker, now=NOON)
+    asked = helping.request_or_offer_help(
+        person=world.wang, service="visit", words="", offers=False, by=world.worker, now=NOON
+    )
     assert planned(world) == asked
     assert planned(world, start=30) != asked
 
@@ -182,11 +190,11 @@ def test_times_that_cannot_be_are_refused_when_they_are_typed(world: World) -> N
     )
     for began, ended, why in wrong:
         with pytest.raises(Refusal, match=why):
-            helping.given(row=row, began=began, ended=ended, by=world.worker, now=seen, signed=True)
-    row = helping.given(row=row, began=agreed, ended=over, by=world.worker, now=seen, signed=True)
+            helping.record_help_given(row=row, began=began, ended=ended, by=world.worker, now=seen, signed=True)
+    row = helping.record_help_given(row=row, began=agreed, ended=over, by=world.worker, now=seen, signed=True)
     for began, ended, why in wrong:
         with pytest.raises(Refusal, match=why):
-            claims.correct(row=row, began=began, ended=ended, by=world.colleague, now=seen)
+            claims.correct_help_times(row=row, began=began, ended=ended, by=world.colleague, now=seen)
 
 
 def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: World) -> None:
@@ -200,8 +208,8 @@ def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: 
     events.publish_event(told)
     row = Help.objects.get()
     with pytest.raises(Refusal, match="另一位同事"):
-        claims.approve(row=row, by=world.worker, now=later(days=1))
-    row = claims.approve(row=row, by=third(world), now=later(days=1))
+        claims.approve_help(row=row, by=world.worker, now=later(days=1))
+    row = claims.approve_help(row=row, by=third(world), now=later(days=1))
     assert row.minutes == 75, "an hour was planned, a quarter more is grace"
 
 
@@ -209,85 +217,91 @@ def test_a_slip_entered_twice_counts_once(world: World) -> None:
     row = planned(world)
     begun, over = row.planned_from, row.planned_until
     for desk in (world.worker, world.colleague, world.worker):
-        row = helping.given(row=row, began=begun, ended=over, by=desk, now=over, signed=True)
+        row = helping.record_help_given(row=row, began=begun, ended=over, by=desk, now=over, signed=True)
     assert (row.state, row.recorder) == (State.CONFIRMED, world.worker.ref.removeprefix("login:"))
     with pytest.raises(Refusal, match="时间不一样"):
-        helping.given(row=row, began=begun, ended=over - timedelta(hours=1), by=world.colleague, now=over, signed=True)
-    claims.approve(row=row, by=world.colleague, now=over)
-    assert statement_of(Holder.objects.get().account).balance == 120
+        helping.record_help_given(
+            row=row, began=begun, ended=over - timedelta(hours=1), by=world.colleague, now=over, signed=True
+        )
+    claims.approve_help(row=row, by=world.colleague, now=over)
+    assert build_card_statement(Holder.objects.get().account).balance == 120
 
 
 def test_the_ledger_says_in_words_why_not(world: World) -> None:
-    claims.approve(row=confirmed(world, 8), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=confirmed(world, 8), by=world.colleague, now=later(days=2))
     with pytest.raises(Refusal, match="一天最多记 8 小时，那天已经记了 8 小时"):
-        claims.approve(row=confirmed(world, 1, 33), by=world.colleague, now=later(days=2))
+        claims.approve_help(row=confirmed(world, 1, 33), by=world.colleague, now=later(days=2))
     twice = confirmed(world, 2, 51, early=30)
-    claims.approve(row=confirmed(world, 2, 49), by=world.colleague, now=later(days=3))
+    claims.approve_help(row=confirmed(world, 2, 49), by=world.colleague, now=later(days=3))
     with pytest.raises(Refusal, match="同一段时间"):
-        claims.approve(row=twice, by=world.colleague, now=later(days=3))
+        claims.approve_help(row=twice, by=world.colleague, now=later(days=3))
     with pytest.raises(Refusal, match="过了 31 天"):
-        claims.approve(row=confirmed(world, 1, 80), by=world.colleague, now=later(days=60))
+        claims.approve_help(row=confirmed(world, 1, 80), by=world.colleague, now=later(days=60))
     assert not findings()
 
 
 def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     world.li, world.wang = world.wang, world.li
-    row = claims.approve(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+    row = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
     account = Holder.objects.get(person=world.li).account
-    assert (row.state, row.why, statement_of(account).balance) == (State.HELD, "circle", 0)
+    assert (row.state, row.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
     for involved in (world.colleague, world.worker):
         with pytest.raises(Refusal, match="另一位同事"):
-            claims.look_again(row=row, right=True, by=involved, now=later(days=5))
-    row = claims.look_again(row=row, right=True, by=third(world), now=later(days=5))
-    assert (row.state, statement_of(account).balance) == (State.CREDITED, 60)
+            claims.review_held_help(row=row, right=True, by=involved, now=later(days=5))
+    row = claims.review_held_help(row=row, right=True, by=third(world), now=later(days=5))
+    assert (row.state, build_card_statement(account).balance) == (State.CREDITED, 60)
     assert not findings()
 
 
 def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
-    row = claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+    row = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     account = Holder.objects.get().account
     begun = row.began + timedelta(hours=1)
-    row = claims.correct(row=row, began=begun, ended=row.ended, by=world.worker, now=later(days=3))
-    assert (row.state, statement_of(account).balance) == (State.GIVEN, 0)
-    helping.confirm(row=row, by=as_resident(world.wang), now=later(days=3))
-    claims.approve(row=row, by=world.colleague, now=later(days=3))
-    assert [line.minutes for line in statement_of(account).lines] == [60, -120, 120]
+    row = claims.correct_help_times(row=row, began=begun, ended=row.ended, by=world.worker, now=later(days=3))
+    assert (row.state, build_card_statement(account).balance) == (State.GIVEN, 0)
+    helping.confirm_help(row=row, by=as_resident(world.wang), now=later(days=3))
+    claims.approve_help(row=row, by=world.colleague, now=later(days=3))
+    assert [line.minutes for line in build_card_statement(account).lines] == [60, -120, 120]
     assert not findings()
 
 
 def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
     day, own = later(days=10).date(), {"day_cap": 60, "expiry_days": 2 * 365}
     with pytest.raises(Refusal, match="哪次会议"):
-        ruling.choose(pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON)
-    row = ruling.choose(pack="nanjing", starts_on=day, own=own, decided="街道议事会第三次会", by=world.clerk, now=NOON)
-    shown = chosen(row)
+        ruling.adopt_rule_pack(pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON)
+    row = ruling.adopt_rule_pack(
+        pack="nanjing", starts_on=day, own=own, decided="街道议事会第三次会", by=world.clerk, now=NOON
+    )
+    shown = summarise_rule_set(row)
     assert (shown.title, shown.source) == ("本地自己定的", "街道议事会第三次会")
     assert "一天最多记 1 小时" in shown.note
     assert "存满 2 年" in shown.note
     assert "1500 小时" in shown.note  # what was not typed is Nanjing's
     with pytest.raises(Refusal, match="一天最多记 1 小时"):
-        claims.approve(row=confirmed(world, start=24 * 11), by=world.colleague, now=later(days=12))
+        claims.approve_help(row=confirmed(world, start=24 * 11), by=world.colleague, now=later(days=12))
 
 
 def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: World) -> None:
     day = later(days=10).date()
-    ruling.choose(pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON)
+    ruling.adopt_rule_pack(pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON)
     with pytest.raises(Refusal, match="比开始还早"):
-        ruling.choose(pack="nanjing", starts_on=day + timedelta(days=15), ends_on=day, by=world.clerk, now=NOON)
+        ruling.adopt_rule_pack(
+            pack="nanjing", starts_on=day + timedelta(days=15), ends_on=day, by=world.clerk, now=NOON
+        )
     with pytest.raises(Refusal, match=r"月\d+日 没有规则"):
-        ruling.choose(pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON)
+        ruling.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON)
     with pytest.raises(Http404):
-        ruling.choose(pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON)
+        ruling.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON)
     late = confirmed(world, 3, 24 * 11)
-    assert claims.approve(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
+    assert claims.approve_help(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
     with pytest.raises(Refusal, match="一天最多记 2 小时"):
-        claims.approve(row=late, by=world.colleague, now=later(days=15))
+        claims.approve_help(row=late, by=world.colleague, now=later(days=15))
 
 
 def test_a_pile_says_what_went_to_review(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(timezone, "now", lambda: later(days=4))
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     world.li, world.wang = world.wang, world.li
     pile = [str(confirmed(world, 1, start).uuid) for start in (60, 70)]
     page = (

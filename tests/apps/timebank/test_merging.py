@@ -7,7 +7,7 @@ import pytest
 from mulin.apps.timebank.actions import claims, moving, proving
 from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.queries.statement import statement_of
+from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.groups import actions as groups
 from mulin.core.people.actions import merge_people, unmerge_people
 from mulin.core.people.models import Merge, Person
@@ -22,7 +22,7 @@ LEDGER = {"timebank.Account", "timebank.Posting", "timebank.Head"}
 
 
 def earned(world: World, start: int = 24) -> int:  # noqa: F811
-    claims.approve(row=confirmed(world, start=start), by=world.colleague, now=later(days=3))
+    claims.approve_help(row=confirmed(world, start=start), by=world.colleague, now=later(days=3))
     return Holder.objects.get(person=world.li).account
 
 
@@ -45,13 +45,15 @@ def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
     before = {name: rows for name, rows in everything().items() if name not in LEDGER}
     merge(world, li, again)
     assert [balance(first), balance(second)] == [240, 0]
-    assert "另一张卡" in statement_of(first).lines[0].what
+    assert "另一张卡" in build_card_statement(first).lines[0].what
     assert not findings()
     apart(world)
     assert [balance(first), balance(second)] == [120, 120]
     assert {name: rows for name, rows in everything().items() if name not in LEDGER} == before
     merge(world, li, again)
-    moving.donate(holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d")
+    moving.donate_to_pool(
+        holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d"
+    )
     apart(world)
     assert [balance(first), balance(second)] == [0, 40]
     assert not findings()
@@ -78,7 +80,7 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
     li, world.li = world.li, person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
-    proof = proving.certify(person=li, year=2026, by=world.worker, now=later(days=5))
+    proof = proving.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
     assert (proof.times, proof.minutes) == (2, 240)
 
 
@@ -89,4 +91,4 @@ def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> 
     li, world.li = world.li, person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
-    assert served.teams(2026, [team]) == [(team, 1, served.Sum(2, 240, 1))]
+    assert served.compute_team_totals(2026, [team]) == [(team, 1, served.HoursTotal(2, 240, 1))]

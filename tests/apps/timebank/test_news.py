@@ -14,14 +14,16 @@ from tests.world import NOON, build, later
 
 
 def told(street: str) -> str:
-    return "".join(text for piece in news.pieces(NewsPeriod(street, NOON, later(days=9))) for text in piece.text)
+    return "".join(
+        text for piece in news.build_timebank_stories(NewsPeriod(street, NOON, later(days=9))) for text in piece.text
+    )
 
 
 @pytest.mark.django_db
 def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
     world = build()
     assert told(world.street.path) == ""
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(hours=30))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     assert "合起来2小时" in told(world.street.path) or "多了2小时" in told(world.street.path)
     assert "李志强" not in told(world.street.path)
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))

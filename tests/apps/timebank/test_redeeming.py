@@ -17,9 +17,9 @@ from mulin.apps.timebank.actions import (
     objecting,
     redeeming,
 )
-from mulin.apps.timebank.actions.helping import Plan
+from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder
-from mulin.apps.timebank.queries.people import whose
+from mulin.apps.timebank.queries.people import find_person_id_by_card
 from mulin.core.people.actions.moving import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card, news, person, seen_by, tasks
@@ -34,23 +34,27 @@ NOW, OVER = later(days=3), later(days=4, hours=1)
 @pytest.fixture
 def booked(world: World, card: Holder) -> Help:
     """李志强 redeems an hour, and 钱师傅 is to cut his hair."""
-    asked = applying.apply(person=world.li, kind="redeem", minutes=60, service="hair", by=seen_by(world.li), now=NOW)
-    applying.agree(row=asked, by=world.worker, now=NOW)
-    said = Plan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
-    return helping.plan(said=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    asked = applying.create_card_application(
+        person=world.li, kind="redeem", minutes=60, service="hair", by=seen_by(world.li), now=NOW
+    )
+    applying.approve_card_application(row=asked, by=world.worker, now=NOW)
+    said = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
+    return helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOW)
 
 
 def give(world: World, row: Help) -> Help:
-    return helping.given(row=row, began=row.planned_from, ended=OVER, signed=True, by=world.worker, now=OVER)
+    return helping.record_help_given(
+        row=row, began=row.planned_from, ended=OVER, signed=True, by=world.worker, now=OVER
+    )
 
 
 def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booked: Help) -> None:
     assert "钱师傅约好" in news(world.li)
-    assert accounts.balance(card.account) == 120
+    assert accounts.get_account_balance(card.account) == 120
     with pytest.raises(Refusal, match="最多还能用 1 小时"):
-        redeeming.redeem(holder=card, minutes=61, by=world.worker, now=NOW)
-    claims.approve(row=give(world, booked), by=world.colleague, now=OVER)
-    assert [accounts.balance(row.account) for row in Holder.objects.all()] == [60, 60]
+        redeeming.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
+    claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
+    assert [accounts.get_account_balance(row.account) for row in Holder.objects.all()] == [60, 60]
     assert not findings()
 
 
@@ -59,25 +63,25 @@ def test_when_nobody_gives_it_the_hours_stay(world: World, card: Holder, booked:
     if dies:
         record_departure(person=booked.helper, by=world.worker, now=NOW)
     else:
-        helping.drop(row=booked, by=seen_by(booked.helper), now=NOW)
+        helping.cancel_help(row=booked, by=seen_by(booked.helper), now=NOW)
     assert "再给您找人" in news(world.li)
     assert tasks(world.worker, "hours.asked")
-    helping.drop(row=booked, by=world.worker, now=NOW)
+    helping.cancel_help(row=booked, by=world.worker, now=NOW)
     assert "没有安排成" in news(world.li)
-    assert redeeming.redeem(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
+    assert redeeming.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
 
 
 @pytest.mark.parametrize("counts", [False, True])
 def test_an_objection_after_payment_gives_her_hours_back(
     world: World, card: Holder, booked: Help, *, counts: bool
 ) -> None:
-    claims.approve(row=give(world, booked), by=world.colleague, now=OVER)
-    objecting.object_to(row=booked, objection="no", by=seen_by(world.li), now=OVER)
+    claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
+    objecting.object_to_help(row=booked, objection="no", by=seen_by(world.li), now=OVER)
     for involved in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="另一位同事"):
-            objecting.answer(row=booked, counts=True, why="没有错", by=involved, now=OVER)
-    objecting.answer(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
-    assert accounts.balance(card.account) == 120
+            objecting.answer_help_objection(row=booked, counts=True, why="没有错", by=involved, now=OVER)
+    objecting.answer_help_objection(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
+    assert accounts.get_account_balance(card.account) == 120
     assert all("两边都问过了" in news(who) for who in (world.li, booked.helper))
     assert tasks(world.colleague, "hours.approve" if counts else "hours.asked")
     assert not findings()
@@ -90,26 +94,28 @@ def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: 
     assert "不是记的这样" in shown
     assert "半个钟头" not in shown
     with pytest.raises(Refusal, match="说不对"):
-        claims.approve(row=booked, by=world.colleague, now=OVER)
-    correcting.correct(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
-    helping.confirm(row=booked, by=seen_by(world.li), now=OVER)
-    claims.approve(row=booked, by=world.colleague, now=OVER)
-    assert accounts.balance(card.account) == 90
+        claims.approve_help(row=booked, by=world.colleague, now=OVER)
+    correcting.correct_help_times(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
+    helping.confirm_help(row=booked, by=seen_by(world.li), now=OVER)
+    claims.approve_help(row=booked, by=world.colleague, now=OVER)
+    assert accounts.get_account_balance(card.account) == 90
 
 
 def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, card: Holder) -> None:
-    new, again = (accounts.replace_card(row=card, lost=card.number, by=world.worker, now=NOW) for _ in range(2))
+    new, again = (accounts.replace_lost_card(row=card, lost=card.number, by=world.worker, now=NOW) for _ in range(2))
     assert card.number != new.number == again.number
-    assert (whose(str(card.number)), whose(str(new.number))) == (None, world.li.pk)
-    assert accounts.balance(new.account) == 120
+    assert (find_person_id_by_card(str(card.number)), find_person_id_by_card(str(new.number))) == (None, world.li.pk)
+    assert accounts.get_account_balance(new.account) == 120
     scanned = signed_in("gh-worker", "worker", world.gh).get(f"/hours/card/{card.number}/", follow=True)
     assert "挂失了" in scanned.content.decode()
 
 
 def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(world: World, booked: Help) -> None:
     record_departure(person=booked.helper, by=world.worker, now=NOW)
-    other = Plan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
-    helping.plan(said=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW)
+    other = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+    helping.plan_help(
+        said=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
+    )
     said: list[str] = []
     undo_departure(person=booked.helper, by=world.worker, now=NOW, report=said.append)
     assert "“理发”取消了" in news(booked.helper)
@@ -127,10 +133,12 @@ def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, 
 
 
 def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder) -> None:
-    asked = redeeming.redeem(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
-    offer = helping.ask(person=world.wang, service="hair", words="", offers=True, by=world.worker, now=NOW)
-    said = Plan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
-    assert helping.plan(said=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
+    asked = redeeming.redeem_hours(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
+    offer = helping.request_or_offer_help(
+        person=world.wang, service="hair", words="", offers=True, by=world.worker, now=NOW
+    )
+    said = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+    assert helping.plan_help(said=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
     assert not tasks(world.worker, "hours.asked")
 
 
@@ -153,22 +161,24 @@ def test_the_question_who_is_meant_lets_a_retyped_name_through(world: World, boo
 
 def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holder) -> None:
     record_departure(person=world.li, by=world.worker, now=NOW)
-    closing = applying.apply(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
+    closing = applying.create_card_application(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
     undo_departure(person=world.li, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="已经定了"):
-        applying.agree(row=closing, by=world.colleague, now=NOW)
-    assert accounts.balance(card.account) == 120
+        applying.approve_card_application(row=closing, by=world.colleague, now=NOW)
+    assert accounts.get_account_balance(card.account) == 120
 
 
 def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder, booked: Help) -> None:
     hers = {"by": seen_by(world.li), "now": NOW}
-    gift = applying.apply(person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **hers)
+    gift = applying.create_card_application(
+        person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **hers
+    )
     with pytest.raises(Refusal, match="留下 1 小时"):
-        applying.agree(row=gift, by=world.worker, now=NOW)
+        applying.approve_card_application(row=gift, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="留下 1 小时"):
-        moving.donate(holder=card, minutes=61, key="too-much", **hers)
+        moving.donate_to_pool(holder=card, minutes=61, key="too-much", **hers)
     for _twice in range(2):
-        moving.donate(holder=card, minutes=60, key="the-rest", **hers)
-    claims.approve(row=give(world, booked), by=world.colleague, now=OVER)
-    assert accounts.balance(card.account) == 0
+        moving.donate_to_pool(holder=card, minutes=60, key="the-rest", **hers)
+    claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
+    assert accounts.get_account_balance(card.account) == 0
     assert not findings()

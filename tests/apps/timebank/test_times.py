@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.timebank.forms.helps import TimesForm
+from mulin.apps.timebank.forms.helps import HelpTimesForm
 
 
 @pytest.mark.parametrize(
@@ -14,7 +14,7 @@ from mulin.apps.timebank.forms.helps import TimesForm
     [("20:00", "06:00", 10), ("20:00", "00:00", 4), ("9:00", "11:00", 2), ("10:00", "09:00", -1), ("9:00", "9:00", 0)],
 )
 def test_a_night_ends_on_the_next_morning_and_a_slip_stays_one(starts: str, ends: str, hours: int) -> None:
-    form = TimesForm({"day": "2026-12-31", "starts": starts, "ends": ends})
+    form = HelpTimesForm({"day": "2026-12-31", "starts": starts, "ends": ends})
     assert form.is_valid()
     first, last = form.span()
     assert last - first == timedelta(hours=hours)

@@ -16,9 +16,9 @@ from mulin.apps.timebank import book, checks, news
 from mulin.apps.timebank.actions import accounts, anchoring, claims, closing, moving, proving, ruling
 from mulin.apps.timebank.models import Account, Help, Holder, Posting, Proof
 from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.queries.people import meant
-from mulin.apps.timebank.queries.sealed import Sealed, sealed
-from mulin.apps.timebank.queries.statement import statement_of
+from mulin.apps.timebank.queries.people import resolve_person_or_card
+from mulin.apps.timebank.queries.sealed import AnchoredHead, find_anchored_head
+from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group
 from mulin.core.news import NewsPeriod
@@ -37,7 +37,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def card(world: World) -> Holder:  # noqa: F811
     """Li holds two hours."""
-    claims.approve(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     return Holder.objects.select_related("person").get(person=world.li)
 
 
@@ -48,29 +48,29 @@ def balance(number: int) -> int:
 def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) -> None:  # noqa: F811
     key, now, by = str(uuid.uuid4()), later(days=3), as_resident(world.li)
     for _ in range(2):
-        moving.donate(holder=card, minutes=30, by=by, now=now, key=key)
-    moving.redeem(holder=card, minutes=10, by=world.worker, now=now, key="use")
+        moving.donate_to_pool(holder=card, minutes=30, by=by, now=now, key=key)
+    moving.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
     assert [balance(number) for number in (card.account, book.POOL)] == [90, 30], (
         "redeemed hours stay until she is helped"
     )
     with pytest.raises(Refusal, match="最多还能用 1 小时 30 分钟"):
-        moving.donate(holder=card, minutes=91, by=by, now=now, key="more")
+        moving.donate_to_pool(holder=card, minutes=91, by=by, now=now, key="more")
     with pytest.raises(Http404):
-        moving.donate(holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief")
+        moving.donate_to_pool(holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief")
     assert not findings()
 
 
 def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, card: Holder) -> None:  # noqa: F811
-    accounts.switch(row=card, kind="freeze", by=world.worker, now=later(days=3))
+    accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="暂停了"):
-        moving.donate(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
-    accounts.switch(row=card, kind="thaw", by=world.worker, now=later(days=3))
-    closing.close(row=card, by=world.worker, now=later(days=4))
+        moving.donate_to_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
+    accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
+    closing.close_card(row=card, by=world.worker, now=later(days=4))
     assert (balance(card.account), balance(book.POOL)) == (0, 120)
     with pytest.raises(Refusal, match="已经注销"):
-        claims.approve(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
+        claims.approve_help(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
     with pytest.raises(Http404):
-        accounts.switch(row=card, kind="thaw", by=world.stranger, now=later(days=4))
+        accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.stranger, now=later(days=4))
 
 
 def test_nobody_opens_a_card_for_who_has_died(world: World) -> None:  # noqa: F811
@@ -82,32 +82,37 @@ def test_nobody_opens_a_card_for_who_has_died(world: World) -> None:  # noqa: F8
 
 
 def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(world: World, card: Holder) -> None:  # noqa: F811
-    made = proving.certify(person=world.li, year=2026, by=as_resident(world.li), now=later(days=4))
-    assert proving.certify(person=world.li, year=2026, by=world.worker, now=later(days=4)) == made
+    made = proving.issue_hours_certificate(person=world.li, year=2026, by=as_resident(world.li), now=later(days=4))
+    assert proving.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4)) == made
     assert (made.times, made.minutes) == (1, 120)
     with pytest.raises(Refusal, match="还没有记进卡里的时间"):
-        proving.certify(person=world.wang, year=2026, by=world.worker, now=later(days=4))
+        proving.issue_hours_certificate(person=world.wang, year=2026, by=world.worker, now=later(days=4))
     page = Client().get("/hours/proof/", {"number": made.number.lower().replace("-", " ")}).content.decode()
     assert "和现在的账本一样" in page
     assert "李**" in page
     assert world.li.name not in page
     row = Help.objects.get()
-    claims.approve(row=confirmed(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
+    claims.approve_help(row=confirmed(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
     assert "是真的。开了以后又记进一些" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
-    claims.correct(row=row, began=row.began, ended=row.began + timedelta(hours=1), by=world.worker, now=later(days=5))
+    claims.correct_help_times(
+        row=row, began=row.began, ended=row.began + timedelta(hours=1), by=world.worker, now=later(days=5)
+    )
     assert "后来有更正" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
     assert Client().get("/hours/proof/", {"number": "MGSW-HEM3-20E7"}).status_code == 422
 
 
 def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
-    assert served.year(2026) == (None, [])
+    assert served.compute_year_totals(2026) == (None, [])
     assert "不到 10 位" in Client().get("/hours/?year=2026").content.decode()
-    monkeypatch.setattr(served, "LEAST", 1)
-    assert served.year(2026) == (served.Sum(1, 120, 1), [("桂花新村社区", served.Sum(1, 120, 1))])
+    monkeypatch.setattr(served, "MIN_PUBLIC_HELPERS", 1)
+    assert served.compute_year_totals(2026) == (
+        served.HoursTotal(1, 120, 1),
+        [("桂花新村社区", served.HoursTotal(1, 120, 1))],
+    )
 
 
 def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, card: Holder) -> None:  # noqa: F811
-    proving.certify(person=world.li, year=2026, by=world.worker, now=later(days=4))
+    proving.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
     part = next(holding for holding in personal_data.list_personal_data_stores() if holding.name == "timebank")
     assert next(str(card.account) in row.text for row in part.lines(world.li))
     done = part.erase(world.li, world.worker, later(days=5))
@@ -121,16 +126,18 @@ def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, ca
 
 
 def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: World, card: Holder) -> None:  # noqa: F811
-    anchoring.anchor()
+    anchoring.anchor_ledger_head()
     assert Chain.objects.get(name="hours").seq == Posting.objects.count()
     day = record_daily_checksum(NOON.date(), now=later(days=3))
     assert '"hours"' in day.heads
     last = Posting.objects.order_by("number").last()
     assert last is not None
-    assert sealed() == Sealed(day.date, last.number, last.hash[:16], day.code)
+    assert find_anchored_head() == AnchoredHead(day.date, last.number, last.hash[:16], day.code)
     assert last.hash[:16] in Client().get(f"/hours/?row={last.number}").content.decode()
     assert last.hash[:16] in "".join(
-        text for piece in news.pieces(NewsPeriod(world.street.path, NOON, later(days=9))) for text in piece.text
+        text
+        for piece in news.build_timebank_stories(NewsPeriod(world.street.path, NOON, later(days=9)))
+        for text in piece.text
     )
     change = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"
     with pytest.raises(DatabaseError), transaction.atomic():
@@ -146,34 +153,40 @@ def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: 
 
 def test_what_was_held_and_forgotten_does_not_count(world: World, card: Holder) -> None:  # noqa: F811
     world.li, world.wang = world.wang, world.li
-    row = claims.approve(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
-    assert claims.lapse(now=later(days=20)) == 0
-    assert claims.lapse(now=later(days=35)) == 1
+    row = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+    assert claims.expire_held_help(now=later(days=20)) == 0
+    assert claims.expire_held_help(now=later(days=35)) == 1
     row.refresh_from_db()
-    assert (row.state, statement_of(Holder.objects.get(person=world.li).account).balance) == ("refused", 0)
+    assert (row.state, build_card_statement(Holder.objects.get(person=world.li).account).balance) == ("refused", 0)
     assert not findings()
 
 
 def test_whom_the_worker_means(world: World, card: Holder) -> None:  # noqa: F811
-    assert meant(str(card.account), world.worker) == world.li
-    assert meant("李志强", world.worker) == meant("李志强 3-202", world.worker) == world.li
+    assert resolve_person_or_card(str(card.account), world.worker) == world.li
+    assert (
+        resolve_person_or_card("李志强", world.worker)
+        == resolve_person_or_card("李志强 3-202", world.worker)
+        == world.li
+    )
     for text in ("李志强 3-201", "没有的人", "100061", ""):
         with pytest.raises(Refusal, match="没有找到"):
-            meant(text, world.worker)
+            resolve_person_or_card(text, world.worker)
     with pytest.raises(Refusal, match="没有找到"):
-        meant(str(card.account), world.stranger)
+        resolve_person_or_card(str(card.account), world.stranger)
 
 
 def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # noqa: F811
     now = timezone.now()
     assert "起步规则" in Client().get("/hours/").content.decode()
-    ruling.choose(pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now)
+    ruling.adopt_rule_pack(pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now)
     assert "南京" not in Client().get("/hours/").content.decode()
-    assert [step for step in checks._rules() if not isinstance(step, int)] == []
+    assert [step for step in checks._verify_rule_coverage() if not isinstance(step, int)] == []
 
 
 def test_a_team_has_a_sum_and_nobody_in_it_a_figure(world: World, card: Holder) -> None:  # noqa: F811
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     for person in (world.li, world.wang):
         groups.add_group_member(group=team, person=person, by=world.clerk, now=NOON)
-    assert served.teams(2026, Group.objects.filter(pk=team.pk)) == [(team, 2, served.Sum(1, 120, 1))]
+    assert served.compute_team_totals(2026, Group.objects.filter(pk=team.pk)) == [
+        (team, 2, served.HoursTotal(1, 120, 1))
+    ]

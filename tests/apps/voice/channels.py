@@ -138,7 +138,7 @@ class TypedForm(Line):
     channel = Channel.PAPER
 
     def say(self, words: str, name: str = "") -> Answer:
-        [sheet] = sheets.print_sheets(
+        [sheet] = sheets.create_paper_sheets(
             form=Sheet.Form.SAY, place=self.world.gh, copies=1, by=self.world.worker, now=timezone.now()
         )
         sent = {**self.fields(), "words": words, "name": name, "words_public": "no"}
@@ -174,7 +174,7 @@ class Diary(Line):
 class Web(Door):
     """One's own phone, without an account."""
 
-    module, channel, bound = "apps.voice.views.say", Channel.WEB, "mulin.apps.voice.views.enough.A_DAY"
+    module, channel, bound = "apps.voice.views.say", Channel.WEB, "mulin.apps.voice.views.enough.DAILY_LIMIT"
 
     def prepare(self) -> None:
         self.client = Client()
@@ -199,7 +199,7 @@ class SignedIn(Web):
 class UnitSays(Door):
     """A unit of the territory speaks up."""
 
-    module, channel, bound = "apps.voice.desk.units", Channel.WEB, "mulin.apps.voice.views.enough.A_DAY"
+    module, channel, bound = "apps.voice.desk.units", Channel.WEB, "mulin.apps.voice.views.enough.DAILY_LIMIT"
     has_name = False
 
     def prepare(self) -> None:
@@ -268,7 +268,7 @@ class Program(Door):
     """GeoReport v2. What is refused was never taken from the program: its words stay where they are."""
 
     module, channel, asks_back = "apps.voice.actions.posting", Channel.OPEN311, False
-    bound, refused = "mulin.apps.voice.views.open311.endpoints.A_MINUTE", "递得太多了"
+    bound, refused = "mulin.apps.voice.views.open311.endpoints.POSTS_PER_MINUTE", "递得太多了"
     gives_back = False
 
     def prepare(self) -> None:
@@ -288,7 +288,11 @@ class Program(Door):
 class OfficialAccount(Door):
     """Messages to the official account, each long after the one before."""
 
-    module, channel, bound = "apps.voice.wechat.receiving", Channel.ACCOUNT, "mulin.apps.voice.wechat.receiving.A_DAY"
+    module, channel, bound = (
+        "apps.voice.wechat.receiving",
+        Channel.ACCOUNT,
+        "mulin.apps.voice.wechat.receiving.DAILY_LIMIT",
+    )
     has_name = gives_back = False
 
     def prepare(self) -> None:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.queries.matters import in_state
+from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.core.records.days import ZONE
 from mulin.core.records.models import Entry
 
@@ -118,5 +118,5 @@ class Days:
         today = now.astimezone(ZONE).date()
         running = Matter.objects.filter(phase="promised")
         numbers = set(running.values_list("thread__number", flat=True))
-        late = set(running.filter(in_state("late", now)).values_list("thread__number", flat=True))
+        late = set(running.filter(build_state_condition("late", now)).values_list("thread__number", flat=True))
         assert late == {number for number in numbers if any(one.day < today for one in self.open(number))}

@@ -15,7 +15,7 @@ def march(text: str) -> datetime:
 
 def step(state, verb: str, at: str = "03T12:00", **fact):
     payload = {name: one.isoformat() if isinstance(one, datetime) else one for name, one in fact.items()}
-    return matter.step(state, EntryData(verb, "system", "", march(at), payload))
+    return matter.apply_matter_entry(state, EntryData(verb, "system", "", march(at), payload))
 
 
 def opened(**more):

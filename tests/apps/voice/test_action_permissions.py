@@ -35,7 +35,7 @@ from mulin.apps.voice.actions import (
     whereabouts,
 )
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Slip
+from mulin.apps.voice.actions.slips import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.rules import petition
@@ -54,24 +54,24 @@ OPENER = "matter.open"
 HOLDER = "matter.open or unit"
 WORDING = {"title": "楼道灯", "description": "灯不亮", "category": "shared", "klass": "ordinary"}
 UNCHECKED = {
-    intake.record: Open("anybody may speak, also without an account"),
-    joining.say_too: Open("anybody may speak, and only the voice that she records is linked"),
-    many.for_each: Open("it only repeats the action it is given, which checks"),
-    categories.decide: Step(matters.open_matter),
-    opening.join: Step(joining.link),
-    photos.drop_hers: Step(intake.withdraw),
-    personal_data.release: Step(grant_erasure_request, through=personal_data),
+    intake.record_voice: Open("anybody may speak, also without an account"),
+    joining.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
+    many.run_bulk_action: Open("it only repeats the action it is given, which checks"),
+    categories.record_category_decision: Step(matters.open_matter),
+    opening.create_voice_links: Step(joining.link_voice_to_matter),
+    photos.delete_resident_attachments: Step(intake.withdraw_voice),
+    personal_data.erase_voice: Step(grant_erasure_request, through=personal_data),
     personal_data.shred_texts: Step(grant_erasure_request, through=personal_data),
 }
 
 
-def record(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Slip:
+def record(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Receipt:
     said = {"words": "楼道的灯坏了", "channel": "counter", "place": s.world.door}
-    return intake.record(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **said)
+    return intake.record_voice(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **said)
 
 
 def record_at(s: Scene, place: Place) -> str:
-    return intake.record(words="路灯坏了", channel="counter", place=place, **s.system).voice.thread.number
+    return intake.record_voice(words="路灯坏了", channel="counter", place=place, **s.system).voice.thread.number
 
 
 def hear(s: Scene, speaker: Person | None = None) -> str:
@@ -92,225 +92,244 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
 
 @who_may(
     {
-        intake.correct: OWN,
-        intake.consent: OWN,
-        intake.confirm: f"{OWN} but not recorder",
-        intake.withdraw: OWN,
-        own.act: OWN,
-        whereabouts.say_where: "voice.record",
-        whereabouts.hand_to: OPENER,
-        attributing.put_down_to: "voice.record and people.read",
-        speakers.recognise: "voice.record or voice.judge or speaker",
-        slips.print_slips: "voice.record",
-        intake.answer: OPENER,
-        intake.refer: OPENER,
-        imported.close_imported: OPENER,
-        mistaken.entered_by_mistake: "voice.record",
-        mistaken.retype: "recorder",
-        sheets.print_sheets: "voice.record",
-        sheets.type_in: "voice.record",
+        intake.add_voice_supplement: OWN,
+        intake.set_words_public: OWN,
+        intake.confirm_recorded_words: f"{OWN} but not recorder",
+        intake.withdraw_voice: OWN,
+        own.run_speaker_action: OWN,
+        whereabouts.set_voice_location: "voice.record",
+        whereabouts.transfer_voice_to_community: OPENER,
+        attributing.reassign_voice_speaker: "voice.record and people.read",
+        speakers.promote_follower_to_evaluator: "voice.record or voice.judge or speaker",
+        slips.issue_receipts_for_printing: "voice.record",
+        intake.answer_voice_directly: OPENER,
+        intake.refer_voice_elsewhere: OPENER,
+        imported.close_imported_voice: OPENER,
+        mistaken.void_mistaken_voice: "voice.record",
+        mistaken.replace_mistyped_voice: "recorder",
+        sheets.create_paper_sheets: "voice.record",
+        sheets.type_in_sheet: "voice.record",
         tickets.record_ticket: "voice.record",
         tickets.correct_ticket: OPENER,
-        tickets.save_reply: OPENER,
-        tickets.mark_replied: OPENER,
+        tickets.save_ticket_reply: OPENER,
+        tickets.mark_ticket_replied: OPENER,
     }
 )
 def test_a_voice(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     s.party("recorder", s.worker)
     number = hear(s)
-    do(intake.correct, number=number, words="是三楼的灯")
-    do(intake.consent, number=number, public=True)
-    do(own.act, number=number, what="hide", text="")
-    do(intake.confirm, number=number, by=s.colleague)
-    do(whereabouts.say_where, number=number, text="三楼", at_home=False)
-    do(speakers.recognise, number=number)
-    do(slips.print_slips, numbers=[number], succeeded=bool)
-    do(intake.withdraw, number=number)
-    do(attributing.put_down_to, number=hear(s), person=s.world.li)
-    do(intake.answer, number=hear(s), text="明天就换")
-    do(intake.refer, number=hear(s), where="供电所")
-    do(imported.close_imported, voice=record(s).voice, state=Voice.State.ANSWERED, reply="换好了")
-    do(whereabouts.hand_to, number=hear(s), community=s.world.yx, text="是银杏里的楼")
-    do(mistaken.entered_by_mistake, number=hear(s))
-    call = do(tickets.record_ticket, ticket=tickets.Ticket("DH01"), words="井盖响", community=s.world.gh).thread.number
-    do(tickets.correct_ticket, number=call, ticket=tickets.Ticket("DH02"))
-    do(tickets.save_reply, number=call, text="已修好")
-    do(tickets.mark_replied, number=call)
+    do(intake.add_voice_supplement, number=number, words="是三楼的灯")
+    do(intake.set_words_public, number=number, public=True)
+    do(own.run_speaker_action, number=number, what="hide", text="")
+    do(intake.confirm_recorded_words, number=number, by=s.colleague)
+    do(whereabouts.set_voice_location, number=number, text="三楼", at_home=False)
+    do(speakers.promote_follower_to_evaluator, number=number)
+    do(slips.issue_receipts_for_printing, numbers=[number], succeeded=bool)
+    do(intake.withdraw_voice, number=number)
+    do(attributing.reassign_voice_speaker, number=hear(s), person=s.world.li)
+    do(intake.answer_voice_directly, number=hear(s), text="明天就换")
+    do(intake.refer_voice_elsewhere, number=hear(s), where="供电所")
+    do(imported.close_imported_voice, voice=record(s).voice, state=Voice.State.ANSWERED, reply="换好了")
+    do(whereabouts.transfer_voice_to_community, number=hear(s), community=s.world.yx, text="是银杏里的楼")
+    do(mistaken.void_mistaken_voice, number=hear(s))
+    call = do(
+        tickets.record_ticket, ticket=tickets.HotlineTicket("DH01"), words="井盖响", community=s.world.gh
+    ).thread.number
+    do(tickets.correct_ticket, number=call, ticket=tickets.HotlineTicket("DH02"))
+    do(tickets.save_ticket_reply, number=call, text="已修好")
+    do(tickets.mark_ticket_replied, number=call)
 
     wrong = hear(s)
     Voice.objects.filter(thread__number=wrong).update(slip_printed_at=None)
-    do(mistaken.retype, number=wrong, record=lambda: record(s))
-    (sheet,) = do(sheets.print_sheets, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
-    do(sheets.type_in, code=sheet.code, act=lambda _sheet: wrong)
+    do(mistaken.replace_mistyped_voice, number=wrong, record=lambda: record(s))
+    (sheet,) = do(sheets.create_paper_sheets, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
+    do(sheets.type_in_sheet, code=sheet.code, act=lambda _sheet: wrong)
 
 
 @who_may(
     {
         matters.open_matter: OPENER,
-        matters.edit: OPENER,
-        matters.ask: OPENER,
-        categories.recategorise: OPENER,
-        joining.link: OPENER,
-        joining.others: OPENER,
-        joining.link_own: "speaker or slip",
-        joining.unlink: OPENER,
-        joining.split: OPENER,
-        joining.merge: OPENER,
-        joining.unmerge: OPENER,
+        matters.edit_matter_text: OPENER,
+        matters.assign_matter_to_unit: OPENER,
+        categories.recategorise_matter: OPENER,
+        joining.link_voice_to_matter: OPENER,
+        joining.lock_accompanying_voices: OPENER,
+        joining.link_own_voice: "speaker or slip",
+        joining.unlink_voice_from_matter: OPENER,
+        joining.split_matter: OPENER,
+        joining.merge_matters: OPENER,
+        joining.unmerge_matter: OPENER,
     }
 )
 def test_opening_and_joining(s: Scene) -> None:
     do, number = partial(s.do, by=s.worker), hear(s)
     matter = do(matters.open_matter, number=number, **WORDING)
     version = Matter.objects.get().version
-    do(matters.edit, number=number, title="楼道的灯", description="不亮", based_on=version)
-    do(matters.ask, number=number, unit=s.world.property)
+    do(matters.edit_matter_text, number=number, title="楼道的灯", description="不亮", based_on=version)
+    do(matters.assign_matter_to_unit, number=number, unit=s.world.property)
     s.party("unit", s.world.unit)
-    do(categories.recategorise, number=number, category="other", reason="分错了")
+    do(categories.recategorise_matter, number=number, category="other", reason="分错了")
 
     second = hear(s, s.world.li)
-    do(joining.others, matter.thread.voice, together=[second])
-    do(joining.link, voice=second, matter=number)
-    do(joining.unlink, voice=second, matter=number, reason="不是一件事")
-    do(joining.link_own, voice=second, matter=number, by=s.party("speaker", s.world.li))
-    do(joining.split, number=number, voices=[second], reason="两件事", **WORDING)
-    do(joining.merge, number=second, into=number, reason="还是一件事")
-    do(joining.unmerge, number=second, reason="并错了")
+    do(joining.lock_accompanying_voices, matter.thread.voice, together=[second])
+    do(joining.link_voice_to_matter, voice=second, matter=number)
+    do(joining.unlink_voice_from_matter, voice=second, matter=number, reason="不是一件事")
+    do(joining.link_own_voice, voice=second, matter=number, by=s.party("speaker", s.world.li))
+    do(joining.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
+    do(joining.merge_matters, number=second, into=number, reason="还是一件事")
+    do(joining.unmerge_matter, number=second, reason="并错了")
 
     # Between two communities it takes the verb in both.
     far = record_at(s, s.world.yx)
     matters.open_matter(number=far, by=s.clerk, now=s.now, **WORDING)
     both = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
-    do(joining.merge, number=far, into=number, **both)
-    do(joining.link, voice=record_at(s, s.world.yx), matter=number, **both)
+    do(joining.merge_matters, number=far, into=number, **both)
+    do(joining.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **both)
 
 
 @who_may(
     {
-        answering.accept: HOLDER,
-        answering.take_back: HOLDER,
-        answering.want_call: HOLDER,
-        answering.plan: HOLDER,
-        answering.promise: HOLDER,
-        answering.propose_date: HOLDER,
-        answering.report: HOLDER,
-        answering.deliver: HOLDER,
-        answering.reply: HOLDER,
-        answering.explain: HOLDER,
-        answering.decline: HOLDER,
-        answering.hand_over: HOLDER,
+        answering.accept_matter: HOLDER,
+        answering.undo_acceptance: HOLDER,
+        answering.request_call_to_speaker: HOLDER,
+        answering.set_next_milestone: HOLDER,
+        answering.make_commitment: HOLDER,
+        answering.propose_commitment_date: HOLDER,
+        answering.report_matter_progress: HOLDER,
+        answering.deliver_commitment: HOLDER,
+        answering.reply_to_evaluation: HOLDER,
+        answering.explain_cannot_be_done: HOLDER,
+        answering.decline_matter: HOLDER,
+        answering.propose_handover: HOLDER,
         answering.answer_handover: "matter.open or next unit but not unit",
-        matters.note_call: "voice.record",
-        matters.agree_date: "matter.open but not unit",
-        clocks.pause: "matter.open but not unit",
-        clocks.resume: OPENER,
-        urging.urge: "matter.steer",
-        urging.watch: "matter.steer",
-        urging.end_watch: "matter.steer",
+        matters.record_call_outcome: "voice.record",
+        matters.decide_extension_request: "matter.open but not unit",
+        clocks.pause_matter_clock: "matter.open but not unit",
+        clocks.resume_matter_clock: OPENER,
+        urging.urge_matter_holder: "matter.steer",
+        urging.supervise_matter: "matter.steer",
+        urging.end_matter_supervision: "matter.steer",
     }
 )
 def test_answering(s: Scene) -> None:
     number, unit, day = open_matter(s), s.world.unit, s.today + timedelta(days=3)
     do = partial(s.do, number=number, by=unit)
-    do(answering.accept, by=s.worker)
-    do(answering.take_back)
-    answering.accept(number=number, by=unit, now=s.now)
-    do(answering.take_back, allowed="unit")  # what it accepted itself
-    do(urging.urge, text="请快一点", due=day, by=s.clerk)
-    do(urging.watch, text="街道盯着", due=day, by=s.clerk)
-    do(urging.end_watch, text="不盯了", by=s.clerk)
-    do(clocks.pause, reason=next(iter(clocks.PAUSES)), until=day, text="等配件", by=s.worker)
-    do(clocks.resume, by=s.worker)
-    s.do(matters.note_call, request=do(answering.want_call, text="几楼？"), outcome="三楼", by=s.worker)
-    do(answering.plan, text="先买灯", due=day)
-    do(answering.promise, what="换灯", due=day)
-    do(answering.propose_date, due=day + timedelta(days=2), text="灯没到")
-    do(matters.agree_date, agreed=False, by=s.worker)
-    answering.propose_date(number=number, due=day + timedelta(days=2), text="来电话说灯没到", by=s.colleague, now=s.now)
+    do(answering.accept_matter, by=s.worker)
+    do(answering.undo_acceptance)
+    answering.accept_matter(number=number, by=unit, now=s.now)
+    do(answering.undo_acceptance, allowed="unit")  # what it accepted itself
+    do(urging.urge_matter_holder, text="请快一点", due=day, by=s.clerk)
+    do(urging.supervise_matter, text="街道盯着", due=day, by=s.clerk)
+    do(urging.end_matter_supervision, text="不盯了", by=s.clerk)
+    do(clocks.pause_matter_clock, reason=next(iter(clocks.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
+    do(clocks.resume_matter_clock, by=s.worker)
+    s.do(
+        matters.record_call_outcome,
+        request=do(answering.request_call_to_speaker, text="几楼？"),
+        outcome="三楼",
+        by=s.worker,
+    )
+    do(answering.set_next_milestone, text="先买灯", due=day)
+    do(answering.make_commitment, what="换灯", due=day)
+    do(answering.propose_commitment_date, due=day + timedelta(days=2), text="灯没到")
+    do(matters.decide_extension_request, agreed=False, by=s.worker)
+    answering.propose_commitment_date(
+        number=number, due=day + timedelta(days=2), text="来电话说灯没到", by=s.colleague, now=s.now
+    )
     s.party("proposer", replace(s.colleague, groups=frozenset()))
-    do(matters.agree_date, agreed=True, allowed="matter.open but not unit or proposer", by=s.worker)
-    do(answering.report, text="灯到了")
-    do(answering.deliver, commitment=Commitment.objects.get().uuid, text="换了", photos=[photos.Photo(photo())])
-    do(answering.reply, text="再坏请告诉我们")
+    do(matters.decide_extension_request, agreed=True, allowed="matter.open but not unit or proposer", by=s.worker)
+    do(answering.report_matter_progress, text="灯到了")
+    do(
+        answering.deliver_commitment,
+        commitment=Commitment.objects.get().uuid,
+        text="换了",
+        photos=[photos.Photo(photo())],
+    )
+    do(answering.reply_to_evaluation, text="再坏请告诉我们")
 
     # A second unit with a promise of its own does not answer for that of the first.
     shared = open_matter(s)
-    answering.promise(number=shared, what="换灯", due=day, by=unit, now=s.now)
+    answering.make_commitment(number=shared, what="换灯", due=day, by=unit, now=s.now)
     with write_to_register(**s.system) as writer:
         held = lock_matter(writer, shared)
-        promising.commit(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
+        promising.create_commitment(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
         held.save_and_notify()
     first = {"number": shared, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
-    do(answering.propose_date, **first, due=day + timedelta(days=2), text="灯没到")
-    do(answering.deliver, **first, text="换了", photos=[photos.Photo(photo())])
+    do(answering.propose_commitment_date, **first, due=day + timedelta(days=2), text="灯没到")
+    do(answering.deliver_commitment, **first, text="换了", photos=[photos.Photo(photo())])
 
-    do(answering.explain, number=open_matter(s), text="不归我们管", ground="物业合同")
-    do(answering.decline, number=(returned := open_matter(s)), reason="不是我们的灯")
-    do(matters.ask, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
-    answering.accept(number=returned, by=unit, now=s.now)
-    do(answering.hand_over, number=returned, unit=s.world.water, text="是水管")
+    do(answering.explain_cannot_be_done, number=open_matter(s), text="不归我们管", ground="物业合同")
+    do(answering.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
+    do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
+    answering.accept_matter(number=returned, by=unit, now=s.now)
+    do(answering.propose_handover, number=returned, unit=s.world.water, text="是水管")
     s.dismiss("other unit")
     do(answering.answer_handover, number=returned, agreed=True, text="", by=s.party("next unit", s.world.water_unit))
 
 
 @who_may(
     {
-        judging.note_try: "voice.judge",
-        judging.judge: "voice.judge but not unit or unit's officer or recorder",
-        attributing.judged_by_another: "voice.judge and matter.steer or caller and voice.judge but not unit",
-        judging.say_again: OWN,
+        judging.record_call_attempt: "voice.judge",
+        judging.record_evaluation: "voice.judge but not unit or unit's officer or recorder",
+        attributing.remove_misattributed_evaluation: "voice.judge and matter.steer or caller and voice.judge but not unit",
+        judging.reopen_closed_matter: OWN,
     }
 )
 def test_judging(s: Scene) -> None:
     other, number, callback = hear(s, s.world.li), open_matter(s), s.world.callback
-    joining.link(voice=other, matter=number, by=s.worker, now=s.now)
-    answering.explain(number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now)
+    joining.link_voice_to_matter(voice=other, matter=number, by=s.worker, now=s.now)
+    answering.explain_cannot_be_done(number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now)
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
     s.party("unit's officer", person := s.person("物业经理"))
     appoint_to_office(group=s.world.property, title="经理", person=person, starts_on=date(2024, 1, 1), **s.system)
     do = partial(s.do, by=callback)
-    judge = partial(do, judging.judge, heard=True, solved=True, satisfied=5)
+    judge = partial(do, judging.record_evaluation, heard=True, solved=True, satisfied=5)
     outsider = {"allowed": "voice.record and people.read but not unit", "by": s.secretary}
-    do(attributing.put_down_to, number=other, person=s.person("赵春兰"), **outsider)
-    do(speakers.recognise, number=other, allowed="voice.record or voice.judge but not unit")
-    do(judging.note_try, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
+    do(attributing.reassign_voice_speaker, number=other, person=s.person("赵春兰"), **outsider)
+    do(speakers.promote_follower_to_evaluator, number=other, allowed="voice.record or voice.judge but not unit")
+    do(judging.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
-    do(attributing.judged_by_another, number=number)
+    do(attributing.remove_misattributed_evaluation, number=number)
     judge(voice=number, how="card", allowed="speaker or slip", by=s.party("speaker", s.world.wang))
-    do(intake.withdraw, number=other, allowed="voice.record but not unit or recorder", by=s.secretary)
-    do(judging.say_again, voice=number, text="又坏了", by=s.secretary)
+    do(intake.withdraw_voice, number=other, allowed="voice.record but not unit or recorder", by=s.secretary)
+    do(judging.reopen_closed_matter, voice=number, text="又坏了", by=s.secretary)
 
 
 @who_may(
     {
-        petitions.receive: OPENER,
-        petitions.issue: "matter.steer",
-        petitions.serve: "matter.steer",
-        petitions.stand_aside: "matter.steer",
-        petitions.set_limits: "rules.set anywhere",
-        rules.set_class: "rules.set anywhere",
-        rules.set_least: "rules.set anywhere",
+        petitions.receive_petition: OPENER,
+        petitions.issue_petition_letter: "matter.steer",
+        petitions.record_letter_served: "matter.steer",
+        petitions.recuse_petition_staff: "matter.steer",
+        petitions.set_petition_limits: "rules.set anywhere",
+        rules.set_response_class: "rules.set anywhere",
+        rules.set_minimum_sample: "rules.set anywhere",
         routes.add_route: "rules.set",
         routes.end_route: "rules.set",
         categories.set_category: "rules.set anywhere",
-        categories.use: "system.run anywhere",
+        categories.activate_classifier_version: "system.run anywhere",
     }
 )
 def test_petitions_and_local_rules(s: Scene) -> None:
     do, number = partial(s.do, by=s.clerk), hear(s)
-    do(petitions.receive, number=number, by=s.worker)
-    do(petitions.stand_aside, number=number, aside=[s.party("concerned", s.colleague).ref])
-    do(petitions.issue, number=number, verb=petition.ACCEPTED, allowed="matter.steer but not concerned")
-    do(petitions.serve, number=number, on=s.today, way=next(iter(petition.WAYS)))
-    do(petitions.issue, number=number, verb=petition.ANSWERED, text="答复", authority="区政府")
+    do(petitions.receive_petition, number=number, by=s.worker)
+    do(petitions.recuse_petition_staff, number=number, aside=[s.party("concerned", s.colleague).ref])
+    do(petitions.issue_petition_letter, number=number, verb=petition.ACCEPTED, allowed="matter.steer but not concerned")
+    do(petitions.record_letter_served, number=number, on=s.today, way=next(iter(petition.SERVICE_METHODS)))
+    do(petitions.issue_petition_letter, number=number, verb=petition.ANSWERED, text="答复", authority="区政府")
 
     dated = {"starts_on": s.today + timedelta(days=1), "source": "街道的办法"}
-    do(petitions.set_limits, limits=petition.STATUTORY, **dated)
-    do(rules.set_class, code="ordinary", version=rules.Version("一般", "Ordinary", 0, 5, 0, 10, 1, 2, 3), **dated)
-    do(rules.set_least, least=5, **dated)
+    do(petitions.set_petition_limits, limits=petition.STATUTORY, **dated)
+    do(
+        rules.set_response_class,
+        code="ordinary",
+        version=rules.ResponseClassValues("一般", "Ordinary", 0, 5, 0, 10, 1, 2, 3),
+        **dated,
+    )
+    do(rules.set_minimum_sample, least=5, **dated)
     do(routes.end_route, route=do(routes.add_route, place=s.world.gh, category="shared", unit=s.world.water, **dated))
     do(categories.set_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
-    do(categories.use, version=1, by=s.steward)
+    do(categories.activate_classifier_version, version=1, by=s.steward)

@@ -11,7 +11,7 @@ from django.test import Client
 
 from mulin.apps.voice.actions import intake, joining
 from mulin.apps.voice.queries import open_texts
-from mulin.apps.voice.queries.alike import Alike, alike
+from mulin.apps.voice.queries.alike import SimilarItem, find_similar_items
 from mulin.core.gate import Viewer
 from mulin.engines.text import Index
 from tests.apps.voice.test_main_job import heard, opened
@@ -23,12 +23,12 @@ SAID = "楼道灯又不亮了，晚上不敢下楼"
 PLANTED = "楼道灯不亮，只有社区能看的原话甲乙丙"
 
 
-def found(world: World, viewer: Viewer | None = None, text: str = SAID, **more: object) -> list[Alike]:
+def found(world: World, viewer: Viewer | None = None, text: str = SAID, **more: object) -> list[SimilarItem]:
     given = {"viewer": viewer or world.worker, "path": world.door.path, "now": later(hours=5), **more}
-    return alike(text, **given)
+    return find_similar_items(text, **given)
 
 
-def numbers(rows: list[Alike]) -> list[str]:
+def numbers(rows: list[SimilarItem]) -> list[str]:
     return [row.number for row in rows]
 
 
@@ -72,11 +72,11 @@ def test_what_is_over_drops_out_and_what_is_undone_comes_back(world: World) -> N
     assert set(numbers(found(world))) == {one, two, three}
     opened(world, one)
     opened(world, two, title="二楼楼道灯不亮")
-    intake.withdraw(number=three, by=world.worker, now=later(hours=2), forget=True)
+    intake.withdraw_voice(number=three, by=world.worker, now=later(hours=2), forget=True)
     assert set(numbers(found(world))) == {one, two}
-    joining.merge(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
+    joining.merge_matters(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
     assert numbers(found(world)) == [one]
-    joining.unmerge(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
+    joining.unmerge_matter(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
     assert set(numbers(found(world))) == {one, two}
 
 
@@ -89,7 +89,7 @@ def test_the_matter_of_another_community_must_be_very_near(world: World) -> None
 
 
 def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    keeper = open_texts.Keeper()
+    keeper = open_texts.OpenTextIndex()
     heard(world)
     assert len(keeper.find_similar(SAID, now=NOON, most=9, least=0.1)) == 1
     seen = keeper._memory
@@ -100,7 +100,7 @@ def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: 
     keeper._memory.seq, keeper._memory.head = 1, "another register"
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
     assert keeper._memory.head != "another register"
-    monkeypatch.setattr(open_texts, "AT_ONCE", 1)
+    monkeypatch.setattr(open_texts, "MAX_INLINE_TEXTS", 1)
     started: list[open_texts.Thread] = []
     monkeypatch.setattr(open_texts.Thread, "start", lambda self: started.append(self))  # noqa: PLW0108 - a method
     for _ in range(3):

@@ -42,14 +42,16 @@ def numbers(world: World) -> Numbers:
     found = []
     for place, (words, name) in enumerate(said):
         speaker = intake.Speaker(name=name, phone=f"0000000200{place}")
-        slip = intake.record(words=words, channel="counter", place=world.door, speaker=speaker, **acting)
+        slip = intake.record_voice(words=words, channel="counter", place=world.door, speaker=speaker, **acting)
         found.append(slip.voice.thread.number)
     made = Numbers(*found)
     for number in (made.running, made.first):
         wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
         matters.open_matter(number=number, ask=world.property, **wording, **acting)
-    joining.link(voice=made.second, matter=made.first, **acting)
-    answering.explain(number=made.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
+    joining.link_voice_to_matter(voice=made.second, matter=made.first, **acting)
+    answering.explain_cannot_be_done(
+        number=made.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
+    )
     return made
 
 
@@ -114,7 +116,9 @@ def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbe
 
 def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: World, numbers: Numbers) -> None:
     caller, holder = caller_of(world), Viewer(slips=frozenset({numbers.first}))
-    judging.judge(voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now())
+    judging.record_evaluation(
+        voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now()
+    )
     assert seen(world.callback) == {numbers.second}
     assert caller.get(f"/desk/judge/{numbers.first}/").status_code == 404
     for path in (f"/desk/phone/{numbers.first}/", f"/desk/judge/{numbers.first}/"):

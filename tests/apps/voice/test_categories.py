@@ -13,7 +13,7 @@ from django.http import Http404
 from mulin.apps.voice.actions import categories, intake, learning
 from mulin.apps.voice.models import Category, Decision, Learnt, Matter
 from mulin.apps.voice.queries import categories as known
-from mulin.apps.voice.rules.categories import USUAL
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.jobs.running import run_next_job
@@ -47,7 +47,7 @@ def lesson(world: World, count: int = 24) -> list[Matter]:
     said = [("猫在车库里叫", "culture"), ("河边的树倒了", "green"), ("电梯里按键不灵", "shared")]
     made = []
     for n, (words, category) in zip(range(count), itertools.cycle(said), strict=False):
-        slip = intake.record(
+        slip = intake.record_voice(
             by=world.worker, now=NOON, words=f"{words}，第{n}回", channel="counter", place=world.gh, with_slip=False
         )
         made.append(opened(world, slip.voice.thread.number, title=f"{words}{n}", category=category, ask=None))
@@ -55,13 +55,13 @@ def lesson(world: World, count: int = 24) -> list[Matter]:
 
 
 def test_a_new_installation_knows_the_usual_ones_and_their_words(world: World) -> None:
-    assert list(known.names()) == [usual.code for usual in USUAL]
-    best = known.suggest("我家楼下停车位总被电动车占着，车都开不出来")
+    assert list(known.get_current_category_names()) == [usual.code for usual in DEFAULT_CATEGORIES]
+    best = known.suggest_categories("我家楼下停车位总被电动车占着，车都开不出来")
     assert len(best) == 3
     assert best[0].code == "parking"
     assert any(word in "停车位 电动车" for word in best[0].words)
     assert not any(one.sure for one in best), "nothing is certain before anything was learnt"
-    assert known.suggest(" ") == []
+    assert known.suggest_categories(" ") == []
 
 
 def test_the_form_shows_three_with_their_words_and_chooses_none_that_is_not_certain(
@@ -72,8 +72,8 @@ def test_the_form_shows_three_with_their_words_and_chooses_none_that_is_not_cert
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert "看原话像是：停车与出行（" in page
     assert '<option value="parking" selected' not in page
-    sure = [known.Suggested("parking", "停车与出行", ("停车位",), sure=True)]
-    monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest", lambda _text: sure)
+    sure = [known.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
+    monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest_categories", lambda _text: sure)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert '<option value="parking" selected' in page
     assert "请核对" in page
@@ -89,30 +89,30 @@ def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> 
     assert Decision.objects.get().kind == "accepted"
     given = {"number": number, "category": "property", "reason": "归物业修", "now": later(days=1)}
     with pytest.raises(Http404):
-        categories.recategorise(by=world.stranger, **given)
+        categories.recategorise_matter(by=world.stranger, **given)
     with pytest.raises(Refusal, match="请选一个类别"):
-        categories.recategorise(by=world.worker, **{**given, "category": "nothing"})
-    matter = categories.recategorise(by=world.worker, **given)
+        categories.recategorise_matter(by=world.worker, **{**given, "category": "nothing"})
+    matter = categories.recategorise_matter(by=world.worker, **given)
     assert matter.category == "property"
     with pytest.raises(Refusal, match="已经是这个类别"):
-        categories.recategorise(by=world.worker, **given)
+        categories.recategorise_matter(by=world.worker, **given)
     assert [row.kind for row in Decision.objects.order_by("pk")] == ["accepted", "corrected"]
     assert Entry.objects.filter(thread=matter.thread, verb="recategorised").count() == 1
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "改了类别：楼道与公共设施 → 物业服务" in page
-    assert [example.label for example in learning.examples({"property", "shared"})] == ["property"]
+    assert [example.label for example in learning.iter_training_examples({"property", "shared"})] == ["property"]
     assert clean()
 
 
 def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(world: World) -> None:
     learn()
     assert not Learnt.objects.exists(), "nothing to learn from"
-    assert known.suggest("车库里有猫在叫")[0].code != "culture"
+    assert known.suggest_categories("车库里有猫在叫")[0].code != "culture"
     lesson(world)
     learn()
     first = Learnt.objects.get()
     assert (first.version, first.examples, first.in_use, first.measured) == (1, 24, True, 0)
-    assert known.suggest("车库里有猫在叫")[0].code == "culture"
+    assert known.suggest_categories("车库里有猫在叫")[0].code == "culture"
     learn()
     assert Learnt.objects.count() == 1, "nobody decided anything since"
     lesson(world, 3)
@@ -121,12 +121,12 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
     second = Learnt.objects.get(version=2)
     assert (first.in_use, second.in_use, bool(first.data)) == (False, True, True)
     with pytest.raises(Http404):
-        categories.use(version=1, by=world.clerk, now=later(days=2))
-    categories.use(version=1, by=STEWARD, now=later(days=2))
+        categories.activate_classifier_version(version=1, by=world.clerk, now=later(days=2))
+    categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=2))
     lesson(world, 3)
     learn(later(days=3))
     assert Learnt.objects.get(in_use=True).version == 1, "the steward's choice holds"
-    categories.use(version=3, by=STEWARD, now=later(days=4))
+    categories.activate_classifier_version(version=3, by=STEWARD, now=later(days=4))
     assert Learnt.objects.get(in_use=True).held_by == ""
 
 
@@ -135,24 +135,24 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
     learn()
     lesson(world, 3)
     learn(later(days=1))
-    intake.withdraw(number=made[0].thread.number, by=world.worker, now=later(days=2), forget=True)
+    intake.withdraw_voice(number=made[0].thread.number, by=world.worker, now=later(days=2), forget=True)
     learn(later(days=3))
     gone = Learnt.objects.filter(forgotten_at__isnull=False).order_by("version")
     assert [(row.version, bytes(row.data), row.examples) for row in gone] == [(1, b"", 24), (2, b"", 27)]
     now = Learnt.objects.get(in_use=True)
     assert (now.version, now.forgotten_at) == (3, None)
     assert now.examples == 27, "the matter stays, in the worker's public words"
-    read = [example.detail for example in learning.examples({"culture", "green", "shared"})]
+    read = [example.detail for example in learning.iter_training_examples({"culture", "green", "shared"})]
     assert read.count("猫在车库里叫，第0回") == 1, "of two, one is erased"
     with pytest.raises(Refusal, match="已经删掉"):
-        categories.use(version=1, by=STEWARD, now=later(days=4))
+        categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=4))
     learn(later(days=4))
     assert Learnt.objects.count() == 3
 
 
 def test_old_versions_lose_their_bytes_not_their_figures(world: World) -> None:
     lesson(world)
-    for day in range(learning.KEPT + 3):
+    for day in range(learning.VERSIONS_KEPT + 3):
         lesson(world, 1)
         learn(later(days=day))
     kept = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
@@ -169,7 +169,7 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
         words.save()
     learn()
     row = Learnt.objects.get()
-    table = learning.counts(row)
+    table = learning.parse_confusion_matrix(row)
     assert row.measured == sum(table.values()) == 24
     assert row.right == round(1000 * sum(n for (truth, said), n in table.items() if truth == said) / 24)
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
@@ -194,11 +194,11 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
         categories.set_category(by=world.clerk, **given, ends_on=date(2026, 3, 1))
     ended = {**given, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
     categories.set_category(by=world.clerk, **ended, ends_on=date(2026, 3, 3))
-    assert [row.code for row in known.on(date(2026, 3, 3))][:2] == ["shared", "utilities"]
-    assert "pets" in {row.code for row in known.on(date(2026, 3, 2))}
-    assert "culture" not in {row.code for row in known.on(date(2026, 3, 4))}
-    assert known.name("culture") == "文体"
-    assert "culture" not in known.names()
+    assert [row.code for row in known.list_categories_on(date(2026, 3, 3))][:2] == ["shared", "utilities"]
+    assert "pets" in {row.code for row in known.list_categories_on(date(2026, 3, 2))}
+    assert "culture" not in {row.code for row in known.list_categories_on(date(2026, 3, 4))}
+    assert known.get_category_name("culture") == "文体"
+    assert "culture" not in known.get_current_category_names()
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "文体" in page
     assert Category.objects.filter(code="culture").count() == 2

@@ -9,8 +9,8 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.matters import VOICES, matter_page
-from mulin.apps.voice.queries.voices import own_page
+from mulin.apps.voice.queries.matters import MAX_VOICES_SHOWN, build_matter_page
+from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
 from mulin.core.people import actions as people
@@ -31,7 +31,7 @@ def world() -> World:
 
 
 def said(world: World, speaker: Person, *, public: bool) -> Voice:
-    return intake.record(
+    return intake.record_voice(
         by=world.worker,
         now=timezone.now(),
         words=WORDS,
@@ -53,14 +53,14 @@ def opened(world: World, voice: Voice) -> list[str]:
         by=world.worker,
         now=timezone.now(),
     )
-    return [quote.text for quote in matter_page(matter, now=timezone.now()).quotes]
+    return [quote.text for quote in build_matter_page(matter, now=timezone.now()).quotes]
 
 
 def test_words_agreed_to_on_a_slip_go_when_she_says_no_at_the_counter(world: World) -> None:
     voice, other = said(world, world.wang, public=True), said(world, world.li, public=True)
     assert opened(world, voice) == [WORDS]
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
-    page = matter_page(voice.links.get().matter, now=timezone.now())
+    page = build_matter_page(voice.links.get().matter, now=timezone.now())
     assert not page.quotes
     entry = Entry.objects.get(verb="consent_withdrawn")
     assert (entry.thread, entry.on_behalf_of) == (voice.thread, str(world.wang.uuid))
@@ -85,7 +85,9 @@ def test_a_page_says_the_same_whoever_opened_it_first(world: World) -> None:
     public, silent = said(world, world.wang, public=True), said(world, world.li, public=False)
     opened(world, public)
     matter = public.links.get().matter
-    page = matter_page(matter, now=timezone.now(), voices=[silent] * VOICES)  # as many as the desk reads
+    page = build_matter_page(
+        matter, now=timezone.now(), voices=[silent] * MAX_VOICES_SHOWN
+    )  # as many as the desk reads
     assert [quote.text for quote in page.quotes] == [WORDS]
 
 
@@ -111,14 +113,16 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
         said(world, world.wang, public=True)
     voice = said(world, world.wang, public=False)
     with pytest.raises(Refusal):
-        intake.consent(number=voice.thread.number, public=True, by=world.worker, now=now)
+        intake.set_words_public(number=voice.thread.number, public=True, by=world.worker, now=now)
     day = timezone.localdate()
     trust = {"principal": world.wang, "delegate": world.li, "purposes": ["words"], "starts_on": day}
     people.create_delegation(**trust, by=world.worker, now=now)
     people.record_consent(
         person=world.wang, purpose="words", wording="可以", given_by=world.li, by=world.worker, now=now
     )
-    assert intake.consent(number=voice.thread.number, public=True, by=world.worker, now=timezone.now()).words_public
+    assert intake.set_words_public(
+        number=voice.thread.number, public=True, by=world.worker, now=timezone.now()
+    ).words_public
 
 
 def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
@@ -144,16 +148,18 @@ def test_who_deals_with_a_voice_that_waits_can_ring_her_and_come_back(world: Wor
     page = worker.post(f"/desk/phone/{voice.thread.number}/").content.decode()
     assert f'href="{here}"' in page
     assert "记下评议" not in page, "there is nothing to judge yet"
-    nobody = intake.record(by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door).voice
+    nobody = intake.record_voice(
+        by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door
+    ).voice
     assert "/desk/phone/" not in worker.get(f"/desk/voice/{nobody.thread.number}/").content.decode()
 
 
 def test_the_story_on_her_own_slip_speaks_to_her(world: World) -> None:
-    slip = intake.record(by=Viewer(), now=timezone.now(), words=WORDS, channel="web", place=world.door)
+    slip = intake.record_voice(by=Viewer(), now=timezone.now(), words=WORDS, channel="web", place=world.door)
     number = slip.voice.thread.number
-    intake.correct(number=number, words="在三楼", by=Viewer(slips=frozenset({number})), now=timezone.now())
-    intake.correct(number=number, words="三楼半", by=world.worker, now=timezone.now())
-    told = [f"{line.who}：{line.what}" for line in own_page(slip.voice, now=timezone.now()).story]
+    intake.add_voice_supplement(number=number, words="在三楼", by=Viewer(slips=frozenset({number})), now=timezone.now())
+    intake.add_voice_supplement(number=number, words="三楼半", by=world.worker, now=timezone.now())
+    told = [f"{line.who}：{line.what}" for line in build_speaker_page(slip.voice, now=timezone.now()).story]
     assert told[0] == "您：说了这件事，记下来了"
     assert told[-2] == "您：补充了几句"
     assert told[-1].startswith("您（")

@@ -19,7 +19,7 @@ from django.utils import timezone
 
 from mulin import portal
 from mulin.apps.diary.actions import entries
-from mulin.apps.diary.actions.entries import Note
+from mulin.apps.diary.actions.entries import DiaryInput
 from mulin.apps.voice.actions import sheets
 from mulin.apps.voice.models import Sheet
 from mulin.core.access.viewers import SLIPS
@@ -93,13 +93,13 @@ def judge(world: World) -> Typing:
 
 def entry(world: World) -> Typing:
     now = timezone.now()
-    note = Note(text="灯不亮", community=world.gh, heard_at=now, written_at=now)
-    made = entries.write(note=note, by=world.worker, now=now)
+    note = DiaryInput(text="灯不亮", community=world.gh, heard_at=now, written_at=now)
+    made = entries.save_diary_entry(note=note, by=world.worker, now=now)
     return worker(world, f"/desk/diary/{made.uuid}/?do=add", text="又去看了一趟")
 
 
 def sheet(world: World) -> Typing:
-    [row] = sheets.print_sheets(form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later())
+    [row] = sheets.create_paper_sheets(form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later())
     return worker(world, f"/desk/paper/{row.code}/", words="石阶松了")
 
 

@@ -10,7 +10,7 @@ from django.test import Client
 
 from mulin.apps.reports.actions import topics
 from mulin.apps.reports.queries import month
-from mulin.apps.reports.queries.overview import count_overview
+from mulin.apps.reports.queries.overview import compute_overview
 from mulin.apps.voice.actions import intake, mistaken
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
@@ -25,33 +25,38 @@ from tests.world import NOON, World, later
 
 
 def say(world: World, words: str = "三楼的灯不亮", **more: Any) -> Voice:
-    return intake.record(by=world.worker, now=NOON, words=words, channel="import", place=world.gh, **more).voice
+    return intake.record_voice(by=world.worker, now=NOON, words=words, channel="import", place=world.gh, **more).voice
 
 
 def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> None:
     wrong, right = say(world, "狗叫"), say(world, "灯不亮")
     number = wrong.thread.number
-    mistaken.entered_by_mistake(number=number, by=world.worker, now=later(minutes=5))
+    mistaken.void_mistaken_voice(number=number, by=world.worker, now=later(minutes=5))
     wrong.refresh_from_db()
     assert (wrong.state, wrong.due_at, wrong.thread.number) == ("mistake", None, number)
     assert Thread.objects.get(number=number).state == "mistake"
-    assert [row.pk for row in voices.waiting(world.worker)] == [right.pk]
-    assert [row.pk for row in requests.requests(requests.Asked())] == [right.pk]
-    assert [row["status"] for row in requests.shown(requests.requests(requests.Asked(numbers=(number,))))] == ["closed"]
+    assert [row.pk for row in voices.list_unhandled_voices(world.worker)] == [right.pk]
+    assert [row.pk for row in requests.filter_service_requests(requests.ServiceRequestFilters())] == [right.pk]
+    assert [
+        row["status"]
+        for row in requests.serialize_service_requests(
+            requests.filter_service_requests(requests.ServiceRequestFilters(numbers=(number,)))
+        )
+    ] == ["closed"]
     day = NOON.date()
     heard = figures.find_quotable_figure("heard")
     assert heard
     assert heard.ask("BG/GH/", day, day) == 1
     assert month.KINDS["heard"].rows(Month(day.year * 100 + day.month), NOON).count() == 1
-    assert count_overview(world.clerk, span=1, now=later(minutes=6)).channels.total() == 1
-    assert len(topics.grouped(later(minutes=6))[1]) == 1
+    assert compute_overview(world.clerk, span=1, now=later(minutes=6)).channels.total() == 1
+    assert len(topics.cluster_recent_voices(later(minutes=6))[1]) == 1
     assert not search.filter_by_search(Voice.objects.all(), "voice", "狗叫")
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_register_says_so_without_words(world: World) -> None:
     voice = say(world)
-    mistaken.entered_by_mistake(number=voice.thread.number, by=world.worker, now=NOON)
+    mistaken.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     entry = Entry.objects.get(verb="entered_by_mistake")
     assert (entry.thread, entry.payload, entry.actor) == (voice.thread, "{}", world.worker.ref)
 
@@ -63,34 +68,34 @@ def test_the_nightly_count_misses_a_mistake_that_no_entry_tells(world: World) ->
 
 def test_what_was_built_on_stays(world: World) -> None:
     answered, confirmed, added = say(world), say(world), say(world)
-    intake.answer(number=answered.thread.number, text="今天换", by=world.worker, now=NOON)
-    intake.confirm(number=confirmed.thread.number, by=world.colleague, now=NOON)
-    intake.correct(number=added.thread.number, words="四楼也是", by=world.worker, now=NOON)
+    intake.answer_voice_directly(number=answered.thread.number, text="今天换", by=world.worker, now=NOON)
+    intake.confirm_recorded_words(number=confirmed.thread.number, by=world.colleague, now=NOON)
+    intake.add_voice_supplement(number=added.thread.number, words="四楼也是", by=world.worker, now=NOON)
     for voice in (answered, confirmed, added):
         with pytest.raises(Refusal, match=voice.thread.number):
-            mistaken.entered_by_mistake(number=voice.thread.number, by=SYSTEM, now=NOON)
+            mistaken.void_mistaken_voice(number=voice.thread.number, by=SYSTEM, now=NOON)
     assert not Voice.objects.filter(state="mistake").exists()
 
 
 def test_only_who_records_there_takes_it_out(world: World) -> None:
     with pytest.raises(Http404):
-        mistaken.entered_by_mistake(number=say(world).thread.number, by=world.stranger, now=NOON)
+        mistaken.void_mistaken_voice(number=say(world).thread.number, by=world.stranger, now=NOON)
 
 
 def test_nothing_more_is_done_with_it(world: World) -> None:
     number = say(world).thread.number
-    mistaken.entered_by_mistake(number=number, by=world.worker, now=NOON)
+    mistaken.void_mistaken_voice(number=number, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="弄错"):
-        intake.correct(number=number, words="还有", by=world.worker, now=NOON)
+        intake.add_voice_supplement(number=number, words="还有", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="弄错"):
-        intake.withdraw(number=number, by=world.worker, now=NOON)
+        intake.withdraw_voice(number=number, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="录入有误"):
-        intake.answer(number=number, text="好", by=world.worker, now=NOON)
+        intake.answer_voice_directly(number=number, text="好", by=world.worker, now=NOON)
 
 
 def test_its_pages_say_so(world: World) -> None:
     voice = say(world, with_slip=False, speaker=Speaker(name="王女士", phone="13800000000"))
-    mistaken.entered_by_mistake(number=voice.thread.number, by=world.worker, now=NOON)
+    mistaken.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     assert "录入时弄错的" in Client().get(f"/t/{voice.thread.number}/").content.decode()
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "录入有误" in page
@@ -99,7 +104,7 @@ def test_its_pages_say_so(world: World) -> None:
 
 def test_its_words_are_kept_a_month(world: World) -> None:
     voice = say(world, where="三幢门口")
-    mistaken.entered_by_mistake(number=voice.thread.number, by=world.worker, now=NOON)
+    mistaken.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     assert "voice.mistakes" not in {name for name, gone in retention.delete_all_expired(now=later(days=30)) if gone}
     assert ("voice.mistakes", 1) in retention.delete_all_expired(now=later(days=31))
     voice.refresh_from_db()

@@ -81,7 +81,9 @@ def test_a_flood_is_held_by_its_sender_and_is_one_heap(door: Door, monkeypatch: 
     assert [one.taken for one in answers] == [True] * taken + [False] * (many - taken)
     assert all(door.refused in one.said for one in answers[taken:])
     assert all("楼下垃圾站太臭了" in html.unescape(one.said) for one in answers[taken:] if "textarea" in one.said)
-    assert list(voices.fold_same_words(voices.waiting(door.world.worker)).values_list("same", flat=True)) == [taken]
+    assert list(
+        voices.collapse_identical_voices(voices.list_unhandled_voices(door.world.worker)).values_list("same", flat=True)
+    ) == [taken]
     assert list(checks.run_integrity_checks()) == []
 
 

@@ -19,7 +19,7 @@ from tests.world import World
 
 def say(world: World, words: str, **more: object) -> Voice:
     now = timezone.now()
-    return intake.record(
+    return intake.record_voice(
         by=world.worker,
         now=now,
         words=words,
@@ -57,16 +57,16 @@ def wrong() -> list[str]:
 def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
     voice = say(world, "楼道里有人𠮷堆东西")
     assert voices("𠮷") == voices("堆 楼道") == [voice.pk]
-    intake.correct(number=voice.thread.number, words="还有电瓶车", by=world.worker, now=timezone.now())
+    intake.add_voice_supplement(number=voice.thread.number, words="还有电瓶车", by=world.worker, now=timezone.now())
     assert voices("电瓶 楼道") == [voice.pk]
-    assert voices("楼道", marks=search.marks_of(world.gh.path)) == [voice.pk]
-    assert voices("楼道", marks=search.marks_of(world.yx.path)) == []
+    assert voices("楼道", marks=search.build_community_tags(world.gh.path)) == [voice.pk]
+    assert voices("楼道", marks=search.build_community_tags(world.yx.path)) == []
 
 
 def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
     matter = open_one(world, say(world, "灯"))
     assert found("台阶 灯") == [matter.pk]
-    matters.edit(
+    matters.edit_matter_text(
         number=matter.thread.number,
         title="门口的灯不亮",
         description="改过的说明",
@@ -81,8 +81,8 @@ def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
 
 def test_what_is_shredded_is_found_no_more(world: World) -> None:
     kept, taken = say(world, "狗叫一"), say(world, "狗叫二")
-    intake.correct(number=taken.thread.number, words="狗叫三", by=world.worker, now=timezone.now())
-    intake.withdraw(number=taken.thread.number, by=world.worker, now=timezone.now(), forget=True)
+    intake.add_voice_supplement(number=taken.thread.number, words="狗叫三", by=world.worker, now=timezone.now())
+    intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=timezone.now(), forget=True)
     assert voices("狗叫") == [kept.pk]
     hers = say(world, "狗叫四", speaker=Speaker(person=world.wang))
     assert voices("狗叫") == [hers.pk, kept.pk]

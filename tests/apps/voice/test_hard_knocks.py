@@ -28,7 +28,7 @@ def write(_word: str) -> None:
     """In a process of its own: take down one voice after another, and say each number when it is in."""
     place = Place.objects.get(code="GH")
     while True:
-        slip = intake.record(by=SYSTEM, now=timezone.now(), words="话", channel="counter", place=place)
+        slip = intake.record_voice(by=SYSTEM, now=timezone.now(), words="话", channel="counter", place=place)
         sys.stdout.write(f"{slip.voice.thread.number}\n")
         sys.stdout.flush()
 
@@ -70,7 +70,7 @@ def test_forty_at_once_and_the_same_button_pressed_eight_times(crowd: World) -> 
 
     def say(key: str) -> None:
         try:
-            intake.record(by=crowd.worker, now=NOON, words="同一句话", channel="web", place=crowd.door, key=key)
+            intake.record_voice(by=crowd.worker, now=NOON, words="同一句话", channel="web", place=crowd.door, key=key)
         except BaseException as failure:  # noqa: BLE001 - counted below
             failures.append(failure)
         finally:

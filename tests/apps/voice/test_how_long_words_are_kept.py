@@ -27,7 +27,7 @@ def world() -> World:
 
 
 def say(world: World, at: datetime, words: str = "灯坏了") -> Voice:
-    return intake.record(
+    return intake.record_voice(
         by=world.worker,
         now=at,
         words=words,
@@ -51,8 +51,8 @@ def settle(world: World, at: datetime) -> Voice:
         by=world.worker,
         now=at,
     )
-    answering.promise(number=number, what="换灯", due=at.date() + timedelta(days=2), by=world.unit, now=at)
-    answering.deliver(
+    answering.make_commitment(number=number, what="换灯", due=at.date() + timedelta(days=2), by=world.unit, now=at)
+    answering.deliver_commitment(
         number=number,
         commitment=Commitment.objects.latest("pk").uuid,
         text="换了",
@@ -60,7 +60,7 @@ def settle(world: World, at: datetime) -> Voice:
         by=world.unit,
         now=at,
     )
-    judging.judge(
+    judging.record_evaluation(
         voice=number,
         heard=True,
         solved=True,
@@ -117,8 +117,8 @@ def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
 
 def test_answered_and_withdrawn_words_go_too(world: World) -> None:
     answered, taken = say(world, NOON, "一"), say(world, NOON, "二")
-    intake.answer(number=answered.thread.number, text="这样办", by=world.worker, now=NOON)
-    intake.withdraw(number=taken.thread.number, by=world.worker, now=later(days=10))
+    intake.answer_voice_directly(number=answered.thread.number, text="这样办", by=world.worker, now=NOON)
+    intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=later(days=10))
     assert run(later(days=YEARS + 1)) == {"voice.words": 1}
     assert texts() == {"二"}
     assert run(later(days=YEARS + 11)) == {"voice.words": 1}
@@ -132,7 +132,7 @@ def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None
         with write_to_register(by=world.worker, now=NOON) as writer:
             row = attachments.create_attachment(voice.thread, photo(), role="voice", now=NOON)
             writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
-    intake.withdraw(number=taken.thread.number, by=world.worker, now=NOON)
+    intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=NOON)
     assert run(later(days=30)) == {}
     assert run(later(days=31)) == {"voice.files": 1}
     assert Attachment.objects.get().thread == kept.thread
@@ -146,7 +146,7 @@ def test_who_left_is_not_forgotten_while_her_words_are_kept(world: World) -> Non
     assert world.wang not in personal_data.exclude_people_with_open_items(Person.objects.all())
     gone = dict(retention.delete_all_expired(now=later(days=800)))
     assert gone["people.left"] == 0
-    intake.answer(number=voice.thread.number, text="这样办", by=world.worker, now=later(days=800))
+    intake.answer_voice_directly(number=voice.thread.number, text="这样办", by=world.worker, now=later(days=800))
     assert dict(retention.delete_all_expired(now=later(days=801)))["people.left"] == 0
     assert retention.delete_expired_batch(WORDS, now=later(days=801 + YEARS)) == 1
     assert dict(retention.delete_all_expired(now=later(days=801 + YEARS)))["people.left"] == 1

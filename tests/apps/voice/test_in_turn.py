@@ -18,7 +18,9 @@ pytestmark = pytest.mark.django_db
 def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     world, now = build(), timezone.now()
     first, skipped, last = (
-        intake.record(by=world.worker, now=now, words=words, channel="counter", place=world.door).voice.thread.number
+        intake.record_voice(
+            by=world.worker, now=now, words=words, channel="counter", place=world.door
+        ).voice.thread.number
         for words in ("我想反映一下，楼道灯坏了三天，我不敢下楼。", "垃圾桶满了没人收", "居住证在哪里办")
     )
     worker = signed_in("gh-worker", "worker", world.gh)
@@ -45,7 +47,9 @@ def test_the_public_title_is_never_prefilled_from_the_words() -> None:
     world = build()
     worker = signed_in("gh-worker", "worker", world.gh)
     for words in ("我们楼下的垃圾没人收", "儿子拿走存折还动手打人，别让他知道", "隔壁老李家的狗天天叫"):
-        voice = intake.record(by=world.worker, now=later(), words=words, channel="counter", place=world.door).voice
+        voice = intake.record_voice(
+            by=world.worker, now=later(), words=words, channel="counter", place=world.door
+        ).voice
         form = worker.get(f"/desk/voice/{voice.thread.number}/?do=open").context["form"]
         assert [form[name].value() or "" for name in ("title", "description", "message")] == ["", "", ""]
 
@@ -55,8 +59,8 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
     worker = signed_in("gh-worker", "worker", world.gh)
     cases = [("我儿子关我的那间屋", ""), ("王桂芳家隔壁，二楼东头", ""), ("3幢楼下", "3 幢"), ("3-201", "3 幢")]
     for text, public in cases:
-        where = whereabouts.written(text, home=world.door)
-        slip = intake.record(
+        where = whereabouts.parse_problem_location(text, home=world.door)
+        slip = intake.record_voice(
             by=world.worker, now=later(), words="请来看看", channel="counter", place=world.door, where=where
         )
         page = worker.get(f"/desk/voice/{slip.voice.thread.number}/?do=open")
@@ -68,7 +72,7 @@ def test_promise_and_result_stand_above_the_question(client) -> None:
     town, now = settle(), timezone.now()
     promise = Commitment.objects.get()
     shown = [answering.Photo(photo())]
-    answering.deliver(
+    answering.deliver_commitment(
         number=town.first, commitment=promise.uuid, text="装了声控灯", photos=shown, by=town.world.unit, now=now
     )
     session = client.session

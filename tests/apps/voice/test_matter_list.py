@@ -25,7 +25,7 @@ LIST = "/desk/matters/"
 
 def open_matter(world: World, title: str, at: datetime, unit: Group | None = None, **more: Any) -> str:
     said: dict[str, Any] = {"channel": "counter", "place": world.door, "by": world.worker} | more
-    number = intake.record(now=at, words=title, **said).voice.thread.number
+    number = intake.record_voice(now=at, words=title, **said).voice.thread.number
     text = {"title": title, "description": title, "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, by=said["by"], now=at, ask=unit, **text)  # type: ignore[arg-type]
     return number
@@ -33,7 +33,9 @@ def open_matter(world: World, title: str, at: datetime, unit: Group | None = Non
 
 def deliver(world: World, number: str, what: str, at: datetime) -> None:
     promise, proof = Commitment.objects.get(what=what), [answering.Photo(photo())]
-    answering.deliver(number=number, commitment=promise.uuid, text="好了", photos=proof, by=world.unit, now=at)
+    answering.deliver_commitment(
+        number=number, commitment=promise.uuid, text="好了", photos=proof, by=world.unit, now=at
+    )
 
 
 def list_titles(client: Client, query: str) -> list[str]:
@@ -48,11 +50,11 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
     Voice.objects.filter(thread__number=hotline).update(ticket="12345-7")
     solved = open_matter(world, "c", NOON, world.property)
     for what in ("换灯", "修门"):
-        answering.promise(number=solved, what=what, due=date(2026, 3, 5), by=world.unit, now=NOON)
+        answering.make_commitment(number=solved, what=what, due=date(2026, 3, 5), by=world.unit, now=NOON)
     deliver(world, solved, "换灯", later(days=1))
     deliver(world, solved, "修门", later(days=4))
     said = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
-    judging.judge(voice=solved, by=world.callback, now=later(days=5), **said)  # type: ignore[arg-type]
+    judging.record_evaluation(voice=solved, by=world.callback, now=later(days=5), **said)  # type: ignore[arg-type]
     open_matter(world, "d", timezone.now(), place=world.yx, by=world.stranger)
     office = signed_in("office-1", "office", world.street)
     expected = {

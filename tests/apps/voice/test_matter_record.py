@@ -35,14 +35,16 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
         return read_button(colleague, desk), read_button(unit, f"/unit/matter/{number}/")
 
     assert read_button(colleague, desk) == "派单"
-    matters.ask(number=number, unit=world.property, by=world.worker, now=now)
+    matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=now)
     assert read_buttons() == ("签收", "签收")
     assert unit.post(f"/unit/matter/{number}/?do=accept").status_code == 302
     assert read_buttons() == ("承诺时限", "承诺时限")
-    answering.promise(number=number, what="换灯", due=today + timedelta(days=1), by=world.unit, now=timezone.now())
+    answering.make_commitment(
+        number=number, what="换灯", due=today + timedelta(days=1), by=world.unit, now=timezone.now()
+    )
     assert read_buttons() == ("办结", "办结")
     later = today + timedelta(days=3)
-    answering.propose_date(number=number, due=later, text="灯还没到", by=world.unit, now=timezone.now())
+    answering.propose_commitment_date(number=number, due=later, text="灯还没到", by=world.unit, now=timezone.now())
     assert read_buttons() == ("审核延期", "办结")
     assert "灯还没到" in colleague.get(f"{desk}?do=agree").text
     deliver(world, number, "换灯", timezone.now())
@@ -55,15 +57,15 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     steps = colleague.get(desk).context["steps"]
     assert [(step.name, step.state) for step in steps[-2:]] == [("办结", "done"), ("解决", "now")]
     said = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
-    judging.judge(voice=number, by=world.callback, now=timezone.now(), **said)  # type: ignore[arg-type]
+    judging.record_evaluation(voice=number, by=world.callback, now=timezone.now(), **said)  # type: ignore[arg-type]
     assert colleague.get(desk).context["steps"][-1].state == "done"
 
 
 def test_silence_does_not_tick_the_last_step(world: World) -> None:
     number = open_matter(world, "灯", NOON, world.property)
-    answering.promise(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
+    answering.make_commitment(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
     deliver(world, number, "换灯", NOON)
-    judging.close_windows(now=NOON + timedelta(days=30))
+    judging.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
     assert page.context["steps"][-1][::2] == ("未评价", "todo")
     assert "tag--solved" not in page.text
@@ -77,7 +79,7 @@ def test_the_office_urges_a_late_unit(world: World) -> None:
 
 def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) -> None:
     said = {"channel": "counter", "place": world.door, "speaker": Speaker(person=world.wang)}
-    number = intake.record(by=world.worker, now=NOON, words="我不敢下楼", **said).voice.thread.number  # type: ignore[arg-type]
+    number = intake.record_voice(by=world.worker, now=NOON, words="我不敢下楼", **said).voice.thread.number  # type: ignore[arg-type]
     text = {"title": "灯", "description": "灯", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, by=world.worker, now=NOON, ask=world.property, **text)  # type: ignore[arg-type]
     unit, path = signed_in("unit-gh-property", None, world.gh), f"/unit/matter/{number}/"

@@ -11,7 +11,7 @@ from django.core.cache import cache
 from django.test import Client
 from django.utils.translation import override
 
-from mulin.apps.voice.queries.timeline import story
+from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import update_group
 from mulin.core.places.actions import rename_place
@@ -42,9 +42,9 @@ def english(client: Client) -> Client:
 def test_the_story_in_english_and_what_is_hashed_in_chinese(number: str) -> None:
     thread = Thread.objects.get(number=number)
     with override("en"):
-        assert any(UNIT_EN in line.what for line in story(thread))
-        assert not any(UNIT in line.what + line.who for line in story(thread))
-    assert any(UNIT in line.what for line in story(thread))
+        assert any(UNIT_EN in line.what for line in build_thread_history(thread))
+        assert not any(UNIT in line.what + line.who for line in build_thread_history(thread))
+    assert any(UNIT in line.what for line in build_thread_history(thread))
     asked = next(line for line in parse_entry_rows(Entry.objects.filter(thread=thread)) if line.verb == "asked")
     assert asked.payload["to_name"] == UNIT
 

@@ -13,7 +13,7 @@ from tests.world import NOON, World, later
 
 def offered(world: World, days: float = 7, since: float = 0, path: str = "") -> dict[str, Story]:
     span = NewsPeriod(path or world.street.path, NOON + timedelta(days=since), later(days=days))
-    return {piece.key: piece for piece in news.pieces(span)}
+    return {piece.key: piece for piece in news.build_voice_news(span)}
 
 
 def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World) -> None:

@@ -13,7 +13,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import answering, intake, joining, judging, slips, speakers
 from mulin.apps.voice.actions.answering import Photo
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Slip
+from mulin.apps.voice.actions.slips import Receipt
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.access.models import Login
@@ -41,7 +41,7 @@ def by_card(person: Person) -> Viewer:
 
 
 def say(number: str, *, solved: bool = True, by: Viewer | None = None, how: str = "slip", hours: float = 30) -> Matter:
-    return judging.judge(
+    return judging.record_evaluation(
         voice=number, heard=True, solved=solved, satisfied=4, how=how, by=by or slip_of(number), now=later(hours=hours)
     )
 
@@ -51,7 +51,7 @@ def matter_of(world: World, speakers_: list[Speaker], *, done: bool = True) -> l
     numbers = [heard(world, f"第{n}次说", speaker=one).voice.thread.number for n, one in enumerate(speakers_)]
     opened(world, numbers[0])
     for number in numbers[1:]:
-        joining.link(voice=number, matter=numbers[0], by=world.worker, now=later(hours=1))
+        joining.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=later(hours=1))
     if done:
         delivered(world, numbers[0])
     return numbers
@@ -65,18 +65,21 @@ def test_whoever_spoke_three_times_has_one_say_and_all_her_slips_show_it(world: 
     wang, li = Speaker(person=world.wang), Speaker(person=world.li)
     numbers = matter_of(world, [wang, wang, li, wang])
     assert (the_matter().voice_count, the_matter().speaker_count) == (4, 2)
-    assert [row.thread.number for row in voices.to_ask(world.callback)] == [numbers[0], numbers[2]]
+    assert [row.thread.number for row in voices.list_voices_awaiting_evaluation(world.callback)] == [
+        numbers[0],
+        numbers[2],
+    ]
     every = list(Voice.objects.order_by("pk"))
-    assert voices.asked_of(every) == {row.pk for row in every}
+    assert voices.find_keys_awaiting_evaluation(every) == {row.pk for row in every}
     say(numbers[3], solved=True)
-    assert voices.asked_of(every) == {every[2].pk}
+    assert voices.find_keys_awaiting_evaluation(every) == {every[2].pk}
     assert (the_matter().judged_count, the_matter().outcome) == (1, "")
     for number in (numbers[0], numbers[1], numbers[3]):
-        own = voices.own_page(Voice.objects.get(thread__number=number), now=later(hours=31))
+        own = voices.build_speaker_page(Voice.objects.get(thread__number=number), now=later(hours=31))
         assert (own.may_judge, own.judged is not None and own.judged.solved) == (False, True)
         with pytest.raises(Refusal, match="已经评过了"):
             say(number, solved=False)
-    assert [row.thread.number for row in voices.to_ask(world.callback)] == [numbers[2]]
+    assert [row.thread.number for row in voices.list_voices_awaiting_evaluation(world.callback)] == [numbers[2]]
     say(numbers[2], solved=False)
     assert the_matter().round == 2, "one of two is not more than half"
     turn = Round.objects.get(number=1)
@@ -117,7 +120,7 @@ def test_nobody_uses_up_her_say_with_her_name_and_number(world: World) -> None:
     assert the_matter().speaker_count == 1
     with pytest.raises(Refusal, match="邻里卡"):
         say(other, solved=True)
-    own = voices.own_page(Voice.objects.get(thread__number=other), now=later(hours=31))
+    own = voices.build_speaker_page(Voice.objects.get(thread__number=other), now=later(hours=31))
     assert (own.known_better, own.may_judge) == (True, False)
     assert say(hers, solved=False).round == 2
 
@@ -132,9 +135,9 @@ def test_what_is_taken_back_counts_no_more_and_those_who_are_left_decide_at_once
     numbers = matter_of(world, [Speaker(), Speaker(), Speaker()])
     say(numbers[0], solved=True)
     say(numbers[1], solved=False)
-    intake.withdraw(number=numbers[1], by=slip_of(numbers[1]), now=later(hours=31))
+    intake.withdraw_voice(number=numbers[1], by=slip_of(numbers[1]), now=later(hours=31))
     assert (the_matter().speaker_count, the_matter().judged_count, the_matter().outcome) == (2, 1, "")
-    intake.withdraw(number=numbers[2], by=slip_of(numbers[2]), now=later(hours=32))
+    intake.withdraw_voice(number=numbers[2], by=slip_of(numbers[2]), now=later(hours=32))
     assert (the_matter().outcome, the_matter().judged_yes, the_matter().judged_count) == ("solved", 1, 1)
     assert clean()
 
@@ -143,16 +146,16 @@ def test_whoever_has_a_part_in_it_takes_no_judgement_away_by_withdrawing(world: 
     numbers = matter_of(world, [Speaker(), Speaker()])
     say(numbers[0], solved=False)
     with pytest.raises(Refusal, match="不能替人收回"):
-        intake.withdraw(number=numbers[0], by=world.worker, now=later(hours=31))
+        intake.withdraw_voice(number=numbers[0], by=world.worker, now=later(hours=31))
     assert the_matter().judged_count == 1
-    intake.withdraw(number=numbers[0], by=world.colleague, now=later(hours=31))
+    intake.withdraw_voice(number=numbers[0], by=world.colleague, now=later(hours=31))
     assert the_matter().judged_count == 0
     assert clean()
 
 
-def joined_by_phone(world: World, number: str, **speaker: str) -> Slip:
+def joined_by_phone(world: World, number: str, **speaker: str) -> Receipt:
     """我也是 on a telephone nobody knows."""
-    return joining.say_too(
+    return joining.record_voice_about_matter(
         about=number,
         record=lambda: heard(world, "我这里也一样", by=NOBODY, channel="web", speaker=Speaker(**speaker)),
         by=NOBODY,
@@ -168,11 +171,11 @@ def test_joins_that_nobody_checked_follow_and_do_not_outvote_her_who_spoke(world
     for number in joins:
         with pytest.raises(Refusal, match="只跟着看"):
             say(number, solved=True)
-    assert [row.thread.number for row in voices.to_ask(world.callback)] == [first]
+    assert [row.thread.number for row in voices.list_voices_awaiting_evaluation(world.callback)] == [first]
     say(first, solved=False)
     assert the_matter().round == 2
     with pytest.raises(Refusal):
-        judging.say_again(voice=joins[0], text="又坏了", by=slip_of(joins[0]), now=later(hours=40))
+        judging.reopen_closed_matter(voice=joins[0], text="又坏了", by=slip_of(joins[0]), now=later(hours=40))
     assert clean()
 
 
@@ -180,11 +183,11 @@ def test_a_follower_becomes_known_by_card_at_the_counter_and_by_a_call(world: Wo
     (first,) = matter_of(world, [Speaker(person=world.wang)], done=False)
     card, counter, called, stays = (joined_by_phone(world, first).voice.thread.number for _ in range(4))
     with pytest.raises(Http404):
-        speakers.recognise(number=card, by=slip_of(card), now=later(hours=3))
+        speakers.promote_follower_to_evaluator(number=card, by=slip_of(card), now=later(hours=3))
     hers = Viewer(ref="login:card", person=str(world.li.uuid), slips=frozenset({card}))
-    speakers.recognise(number=card, by=hers, now=later(hours=3))
+    speakers.promote_follower_to_evaluator(number=card, by=hers, now=later(hours=3))
     assert Voice.objects.get(thread__number=card).speaker == world.li
-    slips.print_slips(numbers=[counter], by=world.worker, now=later(hours=3), key="k", reason="补发")
+    slips.issue_receipts_for_printing(numbers=[counter], by=world.worker, now=later(hours=3), key="k", reason="补发")
     assert (the_matter().speaker_count, the_matter().follower_count) == (3, 2)
     delivered(world, first)
     say(called, how="phone", by=world.callback)
@@ -200,7 +203,7 @@ def test_with_her_card_a_join_is_hers_and_counts_with_what_she_said(world: World
     (first,) = matter_of(world, [Speaker(person=world.wang)], done=False)
     for person in (world.wang, world.li):
         viewer = by_card(person)
-        joining.say_too(
+        joining.record_voice_about_matter(
             about=first,
             record=lambda viewer=viewer, person=person: heard(
                 world, "又说一次", by=viewer, channel="web", speaker=Speaker(person=person)
@@ -218,12 +221,12 @@ def test_staff_of_the_unit_never_judge_as_residents_neither(world: World) -> Non
     for by, how in ((slip_of(numbers[0]), "slip"), (by_card(world.li), "card"), (world.callback, "phone")):
         with pytest.raises(Refusal, match="单位"):
             say(numbers[0], by=by, how=how)
-    own = voices.own_page(Voice.objects.get(thread__number=numbers[0]), now=later(hours=31))
+    own = voices.build_speaker_page(Voice.objects.get(thread__number=numbers[0]), now=later(hours=31))
     assert (own.staff, own.may_judge) == (True, False)
     facts = "".join(Entry.objects.filter(thread=the_matter().thread).values_list("payload", flat=True))
     assert str(world.li.uuid) not in facts, "the register does not say that one of them complained"
     say(numbers[1], solved=True)
-    judging.close_windows(now=later(days=20))
+    judging.close_evaluation_windows(now=later(days=20))
     assert (the_matter().outcome, the_matter().judged_count) == ("solved", 1)
     assert clean()
 
@@ -250,9 +253,9 @@ def test_a_verdict_stays_as_it_was_said(world: World) -> None:
     for number in numbers:
         say(number)
     merge_people(keep=world.wang, other=world.li, by=world.worker, now=later(hours=40))
-    intake.withdraw(number=numbers[0], by=slip_of(numbers[0]), now=later(hours=41))
+    intake.withdraw_voice(number=numbers[0], by=slip_of(numbers[0]), now=later(hours=41))
     assert (the_matter().outcome, the_matter().judged_yes, the_matter().speaker_count) == ("solved", 2, 2)
-    judging.say_again(voice=numbers[1], text="又坏了", by=slip_of(numbers[1]), now=later(hours=42))
+    judging.reopen_closed_matter(voice=numbers[1], text="又坏了", by=slip_of(numbers[1]), now=later(hours=42))
     assert the_matter().speaker_count == 1, "the next round counts who is left now"
     assert clean()
 
@@ -262,15 +265,15 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
     follows = joined_by_phone(world, first).voice.thread.number
     other = heard(world, "另一盏灯", speaker=Speaker(person=world.wang)).voice.thread.number
     opened(world, other)
-    joining.merge(number=first, into=other, by=world.worker, now=later(hours=3), reason="同一盏")
+    joining.merge_matters(number=first, into=other, by=world.worker, now=later(hours=3), reason="同一盏")
     home = Matter.objects.get(thread__number=other)
     assert (home.speaker_count, home.follower_count, home.voice_count) == (1, 1, 4)
-    speakers.recognise(number=follows, by=world.worker, now=later(hours=4))
-    joining.unmerge(number=first, by=world.worker, now=later(hours=5), reason="两盏")
+    speakers.promote_follower_to_evaluator(number=follows, by=world.worker, now=later(hours=4))
+    joining.unmerge_matter(number=first, by=world.worker, now=later(hours=5), reason="两盏")
     back = Matter.objects.get(thread__number=first)
     assert (back.speaker_count, back.follower_count) == (2, 0)
     late = joined_by_phone(world, first).voice.thread.number
-    new = joining.split(
+    new = joining.split_matter(
         number=first, voices=[again, late], title="门", description="门坏了", category="property", klass="ordinary",
         reason="说的是门", by=world.worker, now=later(hours=6),
     )  # fmt: skip
@@ -288,8 +291,8 @@ def test_a_member_of_the_staff_is_found_by_her_name_and_number_too(world: World)
 def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
     now = timezone.now()
     numbers = matter_of(world, [Speaker(), Speaker()], done=False)
-    promised = answering.promise(number=numbers[0], what="换灯", due=to_local_date(now), by=world.unit, now=now)
-    answering.deliver(
+    promised = answering.make_commitment(number=numbers[0], what="换灯", due=to_local_date(now), by=world.unit, now=now)
+    answering.deliver_commitment(
         number=numbers[0],
         commitment=Commitment.objects.get(matter=promised).uuid,
         text="换好了",

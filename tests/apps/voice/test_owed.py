@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from mulin.apps.voice.actions import answering, matters
-from mulin.apps.voice.rules.clock import last_day
+from mulin.apps.voice.rules.clock import to_deadline_day
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 from mulin.core.refusals import Refusal
@@ -29,28 +29,30 @@ def tasks(viewer: Viewer, days: int) -> dict[str, date]:
 
 
 def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
-    answering.promise(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    answering.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     assert tasks(world.worker, 2) == tasks(world.stranger, 3) == {}
     assert tasks(world.worker, 3) == {"voice.promise_due": date(2026, 3, 5)}
 
 
 def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
-    last = last_day(delivered(world, number).window_ends)
+    last = to_deadline_day(delivered(world, number).window_ends)
     assert tasks(world.callback, 1) == tasks(world.worker, 3) == {"voice.judgement": last}
 
 
 def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: World, number: str) -> None:
-    answering.promise(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
-    answering.propose_date(number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3))
+    answering.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    answering.propose_commitment_date(
+        number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
+    )
     with pytest.raises(Refusal, match="另一位同事"):
-        matters.agree_date(number=number, agreed=True, by=world.worker, now=later(hours=4))
+        matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
     assert tasks(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
-    matters.agree_date(number=number, agreed=True, by=world.colleague, now=later(hours=4))
+    matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))
     assert tasks(world.colleague, 4) == {}
 
 
 def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:
-    matter = answering.explain(
+    matter = answering.explain_cannot_be_done(
         number=number, text="没有电源", ground="现场情况", by=world.unit, now=moment("2026-09-30 10:00")
     )
     assert matter.window_ends == moment("2026-10-14 00:00")

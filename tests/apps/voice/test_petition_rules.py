@@ -21,7 +21,9 @@ def served(day, today="", way="hand"):
 
 
 def fold(*lines):
-    return petition.fold([line(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *lines])
+    return petition.fold_petition_entries(
+        [line(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *lines]
+    )
 
 
 TAKEN = (line(ACCEPTED, "03-10"), served("03-12"))

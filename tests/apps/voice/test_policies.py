@@ -52,8 +52,8 @@ from tests.access.town import HOUR, NOW, SLIP
         the same, withdrawn             NOBODY
         any other                       STAFF
     """,
-    own_page=lambda viewer, voice: voices.own(viewer, voice.thread.number),
-    waiting=voices.waiting,
+    own_page=lambda viewer, voice: voices.get_own_voice_or_404(viewer, voice.thread.number),
+    waiting=voices.list_unhandled_voices,
 )
 def test_voice(town):
     def complain(state):
@@ -90,8 +90,8 @@ def test_voice(town):
         judged with the worker today        worker
         any other                           NOBODY
     """,
-    to_ring=lambda viewer: ringing.to_ring(viewer, now=NOW),
-    judged_today=lambda viewer: [row.voice for row in ringing.judged_today(viewer, now=NOW)],
+    to_ring=lambda viewer: ringing.list_speakers_to_call(viewer, now=NOW),
+    judged_today=lambda viewer: [row.voice for row in ringing.list_evaluations_recorded_today(viewer, now=NOW)],
 )
 def test_the_caller_sees_only_whom_she_has_to_ring(town):
     def link(phase, speaker=None, **more):
@@ -213,7 +213,7 @@ def test_printed_form(town):
         about the office        secretary resident
         the secretary's own     office secretary
     """,
-    at_desk=petitions.at_desk,
+    at_desk=petitions.list_handled_petitions,
 )
 def test_formal_complaint(town):
     """Here the secretary also has the office's role, so that somebody who lives here handles complaints."""
@@ -237,7 +237,7 @@ def test_formal_complaint(town):
         open    STAFF
         done    NOBODY
     """,
-    calls=voices.calls,
+    calls=voices.list_open_call_requests,
 )
 def test_call_that_a_unit_asks_for(town):
     return {"open": town.make(CallRequest, unit=town.unit), "done": town.make(CallRequest, unit=town.unit, done_at=NOW)}

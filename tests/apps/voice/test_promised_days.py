@@ -13,10 +13,10 @@ from mulin.apps.voice.actions import answering, clocks, intake, joining, matters
 from mulin.apps.voice.actions.answering import Photo
 from mulin.apps.voice.desk.matter_columns import build_matter_columns
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.queries.matters import in_state
-from mulin.apps.voice.queries.unit import count_matters, list_matters
-from mulin.apps.voice.rules.clock import last_day
-from mulin.apps.voice.rules.matter import fold
+from mulin.apps.voice.queries.matters import build_state_condition
+from mulin.apps.voice.queries.unit import count_unit_matters, list_unit_matters
+from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.matter import fold_matter_entries
 from mulin.core.events import ResolutionInForce, publish_event
 from mulin.core.records import checks
 from mulin.core.records.writing import EntryData
@@ -40,7 +40,9 @@ def number(world: World) -> str:
 
 
 def opened_at(world: World, now: datetime) -> str:
-    voice = intake.record(by=world.worker, now=now, words="花坛塌了，长凳也断了", channel="counter", place=world.door)
+    voice = intake.record_voice(
+        by=world.worker, now=now, words="花坛塌了，长凳也断了", channel="counter", place=world.door
+    )
     name = voice.voice.thread.number
     matters.open_matter(
         number=name,
@@ -64,16 +66,18 @@ def two(world: World, number: str) -> str:
 
 
 def promise(world: World, number: str, what: str, days: int, at: datetime = NOON) -> Matter:
-    return answering.promise(number=number, what=what, due=on(days), by=world.unit, now=at)
+    return answering.make_commitment(number=number, what=what, due=on(days), by=world.unit, now=at)
 
 
 def ask(world: World, number: str, days: int, at: datetime = NOON, what: str = "") -> Matter:
     which = Commitment.objects.get(what=what).uuid if what else None
-    return answering.propose_date(number=number, due=on(days), text="砖没有到", by=world.unit, now=at, commitment=which)
+    return answering.propose_commitment_date(
+        number=number, due=on(days), text="砖没有到", by=world.unit, now=at, commitment=which
+    )
 
 
 def agree(world: World, number: str, at: datetime = NOON, *, yes: bool = True, which: UUID | None = None) -> Matter:
-    return matters.agree_date(number=number, agreed=yes, by=world.worker, now=at, commitment=which)
+    return matters.decide_extension_request(number=number, agreed=yes, by=world.worker, now=at, commitment=which)
 
 
 def due() -> dict[str, date]:
@@ -81,7 +85,7 @@ def due() -> dict[str, date]:
 
 
 def is_late(number: str, now: datetime) -> bool:
-    return Matter.objects.filter(in_state("late", now), thread__number=number).exists()
+    return Matter.objects.filter(build_state_condition("late", now), thread__number=number).exists()
 
 
 def test_a_later_day_for_one_promise_moves_no_other(world: World, two: str) -> None:
@@ -92,13 +96,15 @@ def test_a_later_day_for_one_promise_moves_no_other(world: World, two: str) -> N
 
 
 def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None:
-    assert last_day(Matter.objects.get().due_at) == on(1)
+    assert to_deadline_day(Matter.objects.get().due_at) == on(1)
     assert is_late(two, later(days=2))
-    assert clocks.tell_late(now=later(days=3)) == 1
+    assert clocks.escalate_overdue_matters(now=later(days=3)) == 1
     fence = Commitment.objects.get(what=FENCE).uuid
-    answering.deliver(number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3))
+    answering.deliver_commitment(
+        number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3)
+    )
     assert not is_late(two, later(days=3))
-    assert last_day(Matter.objects.get().due_at) == on(40)
+    assert to_deadline_day(Matter.objects.get().due_at) == on(40)
     assert not list(checks.run_integrity_checks())
 
 
@@ -108,7 +114,9 @@ def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed
     ask(world, two, 45)
     assert due()[BED] == on(20)
     with pytest.raises(Refusal, match="不能自己同意"):
-        matters.agree_date(number=two, agreed=True, by=replace(world.unit, grants=world.worker.grants), now=NOON)
+        matters.decide_extension_request(
+            number=two, agreed=True, by=replace(world.unit, grants=world.worker.grants), now=NOON
+        )
     agree(world, two, yes=False)
     assert due()[BED] == on(20)
     assert Matter.objects.get().proposal is None
@@ -130,13 +138,13 @@ def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: Worl
     assert (row.due_on, row.wanted_on) == (on(60), on(100))
     assert is_late(number, later(days=61))
     agree(world, number, later(days=62))
-    assert last_day(Matter.objects.get().due_at) == on(100)
+    assert to_deadline_day(Matter.objects.get().due_at) == on(100)
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: World, number: str) -> None:
     def plan(text: str, days: int, at: datetime) -> None:
-        answering.plan(number=number, text=text, due=on(days), by=world.unit, now=at)
+        answering.set_next_milestone(number=number, text=text, due=on(days), by=world.unit, now=at)
 
     plan("定方案", 10, NOON)
     plan("招标", 20, later(days=9))
@@ -153,21 +161,23 @@ def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: 
 
 
 def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number: str) -> None:
-    answering.plan(number=number, text="等规划", due=on(900), by=world.unit, now=NOON)
+    answering.set_next_milestone(number=number, text="等规划", due=on(900), by=world.unit, now=NOON)
     assert is_late(number, later(days=61))
     agree(world, number, later(days=61))
-    assert last_day(Matter.objects.get().due_at) == on(900)
+    assert to_deadline_day(Matter.objects.get().due_at) == on(900)
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(world: World, two: str) -> None:
-    clocks.pause(number=two, reason="season", until=on(9), text="", by=world.worker, now=NOON)
+    clocks.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=world.worker, now=NOON)
     assert due() == {FENCE: on(11), BED: on(50)}
     fence = Commitment.objects.get(what=FENCE).uuid
-    answering.deliver(number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=1))
-    clocks.resume(number=two, by=world.worker, now=later(days=5))
+    answering.deliver_commitment(
+        number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=1)
+    )
+    clocks.resume_matter_clock(number=two, by=world.worker, now=later(days=5))
     assert due()[BED] == on(45)
-    assert last_day(Matter.objects.get().due_at) == on(45)
+    assert to_deadline_day(Matter.objects.get().due_at) == on(45)
     assert not list(checks.run_integrity_checks())
 
 
@@ -175,8 +185,10 @@ def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
     publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(70), world.clerk.ref, NOON))
     with pytest.raises(Refusal, match="自来水营业所承诺的"):
-        answering.propose_date(number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty))
-    answering.propose_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
+        answering.propose_commitment_date(
+            number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
+        )
+    answering.propose_commitment_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
     agree(world, two, which=UUID(duty))
     assert due() == {FENCE: on(1), BED: on(40), "接水管": on(80)}
 
@@ -186,10 +198,10 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
     publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(50), world.clerk.ref, NOON))
     now = later(days=3)
     holder, other = (world.property.pk,), (world.water.pk,)
-    assert [count_matters(units, now=now)["late"] for units in (holder, other)] == [1, 0]
+    assert [count_unit_matters(units, now=now)["late"] for units in (holder, other)] == [1, 0]
     column = build_matter_columns(now)[-1]
-    assert [column.build_cell(list_matters(units).get()).value for units in (holder, other)] == [on(1), on(50)]
-    assert count_matters(other, now=later(days=51))["late"] == 1
+    assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder, other)] == [on(1), on(50)]
+    assert count_unit_matters(other, now=later(days=51))["late"] == 1
 
 
 @pytest.mark.parametrize(
@@ -197,7 +209,7 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
 )
 def test_yesterday_and_2099_are_refused_with_what_to_write(world: World, number: str, day: date, said: str) -> None:
     with pytest.raises(Refusal, match=said):
-        answering.promise(number=number, what="换灯", due=day, by=world.unit, now=NOON)
+        answering.make_commitment(number=number, what="换灯", due=day, by=world.unit, now=NOON)
     assert not Commitment.objects.exists()
 
 
@@ -205,15 +217,15 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     start = datetime(2026, 12, 10, 4, tzinfo=UTC)
     number = opened_at(world, start)
     monkeypatch.setattr("django.utils.timezone.now", lambda: start + timedelta(days=5))
-    answering.promise(number=number, what="换灯", due=date(2026, 12, 12), by=world.unit, now=start)
-    answering.propose_date(
+    answering.make_commitment(number=number, what="换灯", due=date(2026, 12, 12), by=world.unit, now=start)
+    answering.propose_commitment_date(
         number=number, due=date(2027, 1, 20), text="没货", by=world.unit, now=start + timedelta(days=4)
     )
     both, worker = "答应 12月12日，现在 2027年1月20日", signed_in("gh-worker", "worker", world.gh)
     unit, anybody, speaker = signed_in("unit-gh-property", None, world.gh), Client(), Client()
-    slip = intake.record(by=world.worker, now=start, words="灯还是不亮", channel="counter", place=world.door)
+    slip = intake.record_voice(by=world.worker, now=start, words="灯还是不亮", channel="counter", place=world.door)
     hers = slip.voice.thread.number
-    joining.link(voice=hers, matter=number, by=world.worker, now=start)
+    joining.link_voice_to_matter(voice=hers, matter=number, by=world.worker, now=start)
     assert speaker.post("/slip/", {"number": hers, "secret": slip.secret}).status_code == 302
     pages = [
         (anybody, f"/t/{number}/"),
@@ -236,7 +248,7 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     assert "晚了 3 天" in read(*pages[0])
     promised = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
     assert (promised["due_on"], promised["asked_due_on"]) == ("2026-12-12", "2027-01-20")
-    matters.agree_date(number=number, agreed=True, by=world.worker, now=start + timedelta(days=5))
+    matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=start + timedelta(days=5))
     check_days("2027年1月20日前；原定 12月12日")
     assert "晚了" not in read(*pages[0]).split("从头到尾", maxsplit=1)[0]
     promised = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
@@ -254,11 +266,11 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
         earlier.setattr("mulin.apps.voice.actions.promising.NEAREST", {})
         promise(world, number, FENCE, 1)
         promise(world, number, BED, 40)
-    assert last_day(Matter.objects.get().due_at) == on(40)
-    clocks.tell_late(now=later(days=1))
+    assert to_deadline_day(Matter.objects.get().due_at) == on(40)
+    clocks.escalate_overdue_matters(now=later(days=1))
     assert not is_late(number, later(days=1))
-    assert clocks.tell_late(now=later(days=4)) == 1
-    assert last_day(Matter.objects.get().due_at) == on(1)
+    assert clocks.escalate_overdue_matters(now=later(days=4)) == 1
+    assert to_deadline_day(Matter.objects.get().due_at) == on(1)
     assert not list(checks.run_integrity_checks())
 
 
@@ -273,23 +285,23 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
     first = line("promised", id="1", owner="u", what="围", due="2026-03-03")
     second = line("promised", id="2", owner="u", what="砌", due="2026-04-11")
     asked, agreed = line("date_proposed", due="2026-05-01", text=""), line("date_agreed", text="")
-    before = fold([opened, first, second])
+    before = fold_matter_entries([opened, first, second])
     assert before is not None
-    assert last_day(before.due) == date(2026, 4, 11)
-    after = fold([opened, first, second, asked, agreed])
+    assert to_deadline_day(before.due) == date(2026, 4, 11)
+    after = fold_matter_entries([opened, first, second, asked, agreed])
     assert after is not None
     assert {promise.due for promise in after.promises} == {date(2026, 5, 1)}
     assert {promise.first for promise in after.promises} == {None}
-    now = fold([opened, first, second, asked, line("date_agreed", text="", id="2", clock="nearest")])
+    now = fold_matter_entries([opened, first, second, asked, line("date_agreed", text="", id="2", clock="nearest")])
     assert now is not None
     assert [promise.due for promise in now.promises] == [date(2026, 3, 3), date(2026, 5, 1)]
-    assert last_day(now.due) == date(2026, 3, 3)
+    assert to_deadline_day(now.due) == date(2026, 3, 3)
 
 
 def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: World, number: str) -> None:
-    answering.plan(number=number, text="定方案", due=on(50), by=world.unit, now=NOON)
-    matter = answering.plan(number=number, text="招标", due=on(99), by=world.unit, now=later(days=49))
-    assert (last_day(matter.due_at), matter.proposal) == (on(60), on(99))
+    answering.set_next_milestone(number=number, text="定方案", due=on(50), by=world.unit, now=NOON)
+    matter = answering.set_next_milestone(number=number, text="招标", due=on(99), by=world.unit, now=later(days=49))
+    assert (to_deadline_day(matter.due_at), matter.proposal) == (on(60), on(99))
     promise(world, number, FENCE, 59, later(days=55))
     promise(world, number, BED, 110, later(days=58))
     assert Commitment.objects.values_list("due_on", "wanted_on").get(what=BED) == (on(60), on(110))
@@ -297,9 +309,9 @@ def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: Worl
 
 
 def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str) -> None:
-    answering.plan(number=number, text="定方案", due=on(10), by=world.unit, now=NOON)
-    matter = answering.plan(number=number, text="定方案。", due=on(20), by=world.unit, now=later(days=9))
-    assert (last_day(matter.due_at), matter.proposal) == (on(10), on(20))
+    answering.set_next_milestone(number=number, text="定方案", due=on(10), by=world.unit, now=NOON)
+    matter = answering.set_next_milestone(number=number, text="定方案。", due=on(20), by=world.unit, now=later(days=9))
+    assert (to_deadline_day(matter.due_at), matter.proposal) == (on(10), on(20))
     promise(world, number, BED, 12, later(days=9))
     promise(world, number, f"{BED}！", 30, later(days=11))
     assert Commitment.objects.values_list("due_on", "wanted_on").get() == (on(12), on(30))
@@ -308,12 +320,12 @@ def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str)
 def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two: str) -> None:
     both = replace(world.worker, groups=world.unit.groups)
     with pytest.raises(Refusal, match="不能自己挂起"):
-        clocks.pause(number=two, reason="season", until=on(9), text="", by=both, now=NOON)
+        clocks.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=both, now=NOON)
 
 
 def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: str) -> None:
     def merge(away: str, home: str) -> Matter:
-        return joining.merge(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
+        return joining.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
 
     fresh, promised = opened_at(world, later(days=4)), opened_at(world, later(days=4))
     promise(world, promised, "换长凳", 20, later(days=4))

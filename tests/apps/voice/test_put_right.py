@@ -10,9 +10,9 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import attributing, intake, judging
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.whereabouts import written
+from mulin.apps.voice.actions.whereabouts import parse_problem_location
 from mulin.apps.voice.models import Evaluation, Matter, Voice
-from mulin.apps.voice.queries.voices import to_ask
+from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
@@ -34,7 +34,7 @@ def namesake(world: World) -> Person:
 
 def put(world: World, number: str, person: Person, hours: float = 31, by: Viewer | None = None, **more: bool) -> Voice:
     how = {"by": by or world.worker, "now": later(hours=hours)}
-    return attributing.put_down_to(number=number, person=person, **how, **more)
+    return attributing.reassign_voice_speaker(number=number, person=person, **how, **more)
 
 
 def test_card_slip_and_messages_follow_and_the_register_has_both_references(world: World) -> None:
@@ -52,7 +52,7 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
     with pytest.raises(Refusal, match="就是这一位"):
         put(world, number, wang, hours=5)
     with pytest.raises(Http404):
-        attributing.put_down_to(number=number, person=other, by=world.stranger, now=later(hours=5))
+        attributing.reassign_voice_speaker(number=number, person=other, by=world.stranger, now=later(hours=5))
     assert clean()
 
 
@@ -65,7 +65,7 @@ def test_who_was_asked_on_the_telephone_was_somebody_else(world: World) -> None:
     put(world, first, other, by=world.clerk)
     matter = Matter.objects.get()
     assert (matter.judged_count, matter.phase, Evaluation.objects.count()) == (0, "done", 0)
-    assert {row.speaker for row in to_ask(world.callback)} == {li, other}
+    assert {row.speaker for row in list_voices_awaiting_evaluation(world.callback)} == {li, other}
     say(first, solved=True, how="phone", by=world.callback, hours=32)
     assert Matter.objects.get().judged_yes == 1
     assert clean()
@@ -100,22 +100,22 @@ def test_two_who_turn_out_to_be_one_have_one_say(world: World) -> None:
 
 def test_a_verdict_by_telephone_from_the_wrong_person_is_taken_out(world: World) -> None:
     first, _second = matter_of(world, [Speaker(person=world.wang), Speaker(person=world.li)])
-    judging.judge(voice=first, heard=True, solved=False, satisfied=1, how="phone", comment="孙子说的不算",
+    judging.record_evaluation(voice=first, heard=True, solved=False, satisfied=1, how="phone", comment="孙子说的不算",
                   by=world.callback, now=later(hours=30))  # fmt: skip
     with pytest.raises(Refusal, match="办事的单位"):
-        attributing.judged_by_another(
+        attributing.remove_misattributed_evaluation(
             number=first,
             by=Viewer(ref="x", groups=world.unit.groups, grants=world.callback.grants),
             now=later(hours=31),
         )
     with pytest.raises(Refusal, match="不是您记的"):
-        attributing.judged_by_another(number=first, by=world.colleague, now=later(hours=31))
-    attributing.judged_by_another(number=first, by=world.callback, now=later(hours=31))
+        attributing.remove_misattributed_evaluation(number=first, by=world.colleague, now=later(hours=31))
+    attributing.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=31))
     assert (Matter.objects.get().judged_count, Evaluation.objects.count()) == (0, 0)
-    assert first in [row.thread.number for row in to_ask(world.callback)]
+    assert first in [row.thread.number for row in list_voices_awaiting_evaluation(world.callback)]
     say(first, solved=True, by=slip_of(first), hours=32)
     with pytest.raises(Refusal):  # hers, by her slip: nobody takes that out
-        attributing.judged_by_another(number=first, by=world.callback, now=later(hours=33))
+        attributing.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=33))
     assert clean()
 
 
@@ -130,7 +130,7 @@ def test_what_is_settled_stays_as_it_was_said(world: World) -> None:
 
 def test_at_the_counter_the_right_one_is_found_and_chosen(world: World) -> None:
     other, now = namesake(world), timezone.now()
-    slip = intake.record(by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door,
+    slip = intake.record_voice(by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door,
                          speaker=Speaker(person=world.wang))  # fmt: skip
     number = slip.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
@@ -152,8 +152,8 @@ def test_the_page_of_a_call_says_whom_to_ask_for(world: World) -> None:
 
 def test_in_her_home_is_the_home_of_who_spoke(world: World) -> None:
     wang, other = world.wang, namesake(world)
-    slip = intake.record(by=world.worker, now=NOON, words="水管漏", channel="counter", place=wang.place,
-                         speaker=Speaker(person=wang), where=written("", home=wang.place, at_home=True))  # fmt: skip
+    slip = intake.record_voice(by=world.worker, now=NOON, words="水管漏", channel="counter", place=wang.place,
+                         speaker=Speaker(person=wang), where=parse_problem_location("", home=wang.place, at_home=True))  # fmt: skip
     voice = put(world, slip.voice.thread.number, other, hours=1)
     assert (voice.place, voice.place_path, voice.spot) == (other.place, other.place_path, other.place)
     assert clean()

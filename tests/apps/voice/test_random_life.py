@@ -21,7 +21,7 @@ from django.http import Http404
 from mulin.apps.voice.actions import answering, attributing, clocks, intake, joining, judging, matters, speakers
 from mulin.apps.voice.actions.answering import Photo
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Slip
+from mulin.apps.voice.actions.slips import Receipt
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice, VoiceLink
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -80,7 +80,7 @@ class Street:
 
     def do_hear(self) -> None:
         speaker = self.dice.choice([Speaker(person=self.person()), Speaker(person=self.person()), *STRANGERS])
-        intake.record(
+        intake.record_voice(
             by=self.dice.choice([self.world.worker, self.world.colleague, Viewer()]),
             now=self.now,
             words=f"话 {self.dice.random()}",
@@ -96,26 +96,30 @@ class Street:
         by = Viewer(ref="login:card", person=str(person.uuid)) if person else Viewer()
         speaker = Speaker(person=person) if person else self.dice.choice(STRANGERS)
 
-        def record() -> Slip:
-            return intake.record(
+        def record() -> Receipt:
+            return intake.record_voice(
                 by=by, now=self.now, words="我也是", channel="web", place=self.world.door, speaker=speaker
             )
 
-        joining.say_too(about=self.number(), record=record, by=by, now=self.now)
+        joining.record_voice_about_matter(about=self.number(), record=record, by=by, now=self.now)
 
     def do_recognise(self) -> None:
         """Somebody who only followed comes in with her card, or to the counter."""
         link = self.one(VoiceLink.objects.filter(undone_at=None, judges=False))
         number = link.voice.thread.number if link else self.voice()
         hers = Viewer(ref="login:card", person=str(self.person().uuid), slips=frozenset({number}))
-        speakers.recognise(number=number, by=self.dice.choice([hers, self.world.colleague]), now=self.now)
+        speakers.promote_follower_to_evaluator(
+            number=number, by=self.dice.choice([hers, self.world.colleague]), now=self.now
+        )
 
     def do_people(self) -> None:
         """Somebody moves, dies, comes back; two records are one person, or two again; it was another's voice."""
         person, worker = self.person(), self.world.worker
         what = self.dice.randrange(6)
         if what == 5:
-            attributing.put_down_to(number=self.voice(), person=person, by=self.world.colleague, now=self.now)
+            attributing.reassign_voice_speaker(
+                number=self.voice(), person=person, by=self.world.colleague, now=self.now
+            )
         elif what == 0:
             moving.move_person(
                 person=person, to=self.dice.choice([self.world.door, self.world.gh]), by=worker, now=self.now
@@ -145,7 +149,7 @@ class Street:
         )
 
     def do_link(self) -> None:
-        joining.link(voice=self.voice(), matter=self.number(), by=self.who(), now=self.now)
+        joining.link_voice_to_matter(voice=self.voice(), matter=self.number(), by=self.who(), now=self.now)
 
     def one(self, rows: QuerySet[Any]) -> Any:
         found = list(rows.order_by("-pk")[:10])
@@ -155,61 +159,63 @@ class Street:
         link = self.one(VoiceLink.objects.filter(undone_at__isnull=True, matter__voice_count__gt=1))
         if link is not None:
             voice, matter = link.voice.thread.number, link.matter.thread.number
-            joining.unlink(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
+            joining.unlink_voice_from_matter(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
 
     def do_merge(self) -> None:
-        joining.merge(number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件")
+        joining.merge_matters(number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件")
 
     def do_unmerge(self) -> None:
         merged = self.one(Matter.objects.filter(phase="merged"))
         number = merged.thread.number if merged else self.number()
-        joining.unmerge(number=number, by=self.world.worker, now=self.now, reason="两件")
+        joining.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
 
     def do_ask(self) -> None:
         unit = self.dice.choice(list(Group.objects.all()))
-        matters.ask(number=self.number(), unit=unit, by=self.who(), now=self.now)
+        matters.assign_matter_to_unit(number=self.number(), unit=unit, by=self.who(), now=self.now)
 
     def do_accept(self) -> None:
-        answering.accept(number=self.number(), by=self.who(), now=self.now)
+        answering.accept_matter(number=self.number(), by=self.who(), now=self.now)
 
     def do_decline(self) -> None:
-        answering.decline(number=self.number(), reason="不归", by=self.who(), now=self.now)
+        answering.decline_matter(number=self.number(), reason="不归", by=self.who(), now=self.now)
 
     def do_promise(self) -> None:
         due = to_local_date(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
         what = self.dice.choice(["换灯", "补砖", "办"])  # the same words again: another day for the same promise
-        answering.promise(number=self.number(), what=what, due=due, by=self.who(), now=self.now)
+        answering.make_commitment(number=self.number(), what=what, due=due, by=self.who(), now=self.now)
 
     def do_propose(self) -> None:
         promised = self.one(Matter.objects.filter(phase="promised"))
         number = promised.thread.number if promised else self.number()
         due = to_local_date(promised.due_at if promised else self.now) + timedelta(days=self.dice.randrange(-1, 9))
         by = self.dice.choice([self.world.unit, self.who()])
-        answering.propose_date(number=number, due=due, text="忙", by=by, now=self.now)
+        answering.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
             self.do_agree()
 
     def do_agree(self) -> None:
         proposed = self.one(Matter.objects.filter(proposal__isnull=False))
         number = proposed.thread.number if proposed else self.number()
-        matters.agree_date(number=number, agreed=self.dice.random() < 0.5, by=self.who(), now=self.now)
+        matters.decide_extension_request(number=number, agreed=self.dice.random() < 0.5, by=self.who(), now=self.now)
 
     def do_plan(self) -> None:
         due = to_local_date(self.now) + timedelta(days=30)
-        answering.plan(number=self.number(), text="下一步", due=due, by=self.who(), now=self.now)
+        answering.set_next_milestone(number=self.number(), text="下一步", due=due, by=self.who(), now=self.now)
 
     def do_pause(self) -> None:
         until = to_local_date(self.now) + timedelta(days=self.dice.randrange(-2, 10))
-        clocks.pause(number=self.number(), reason="season", until=until, text="", by=self.who(), now=self.now)
+        clocks.pause_matter_clock(
+            number=self.number(), reason="season", until=until, text="", by=self.who(), now=self.now
+        )
 
     def do_resume(self) -> None:
-        clocks.resume(number=self.number(), by=self.who(), now=self.now)
+        clocks.resume_matter_clock(number=self.number(), by=self.who(), now=self.now)
 
     def do_deliver(self) -> None:
         for _ in range(3):
             commitment = Commitment.objects.filter(delivered_at__isnull=True).order_by("-pk").first()
             if commitment is not None:
-                answering.deliver(
+                answering.deliver_commitment(
                     number=commitment.matter.thread.number,
                     commitment=commitment.uuid,
                     text="好了",
@@ -220,7 +226,9 @@ class Street:
 
     def do_explain(self) -> None:
         if self.dice.random() < 0.3:
-            answering.explain(number=self.number(), text="不行", ground="没钱", by=self.who(), now=self.now)
+            answering.explain_cannot_be_done(
+                number=self.number(), text="不行", ground="没钱", by=self.who(), now=self.now
+            )
 
     def do_judge(self) -> None:
         """Several at a time, so that some matters are judged by everybody."""
@@ -237,7 +245,7 @@ class Street:
         by, how = Viewer(slips=frozenset({number})), "slip"
         if self.dice.random() < 0.3:
             by, how = self.who(), "phone"
-        judging.judge(
+        judging.record_evaluation(
             voice=number,
             heard=True,
             solved=self.dice.random() < 0.6,
@@ -250,18 +258,18 @@ class Street:
     def do_say_again(self) -> None:
         closed = self.one(Voice.objects.filter(links__undone_at=None, links__matter__phase="closed"))
         number = closed.thread.number if closed else self.voice()
-        judging.say_again(voice=number, text="又坏了", by=Viewer(slips=frozenset({number})), now=self.now)
+        judging.reopen_closed_matter(voice=number, text="又坏了", by=Viewer(slips=frozenset({number})), now=self.now)
 
     def do_withdraw(self) -> None:
         if self.dice.random() < 0.4:
-            intake.withdraw(number=self.voice(), by=self.who(), now=self.now, forget=self.dice.random() < 0.5)
+            intake.withdraw_voice(number=self.voice(), by=self.who(), now=self.now, forget=self.dice.random() < 0.5)
 
     def do_answer(self) -> None:
         if self.dice.random() < 0.2:
-            intake.answer(number=self.voice(), text="这样办", by=self.who(), now=self.now)
+            intake.answer_voice_directly(number=self.voice(), text="这样办", by=self.who(), now=self.now)
 
     def do_close(self) -> None:
-        judging.close_windows(now=self.now)
+        judging.close_evaluation_windows(now=self.now)
 
 
 def audit() -> None:

@@ -15,13 +15,13 @@ from mulin.apps.voice.actions import answering, clocks, intake, joining, judging
 from mulin.apps.voice.actions.answering import Photo
 from mulin.apps.voice.models import Commitment, Matter, RateRule, Round
 from mulin.apps.voice.queries import rates
-from mulin.apps.voice.queries.rates import BY, PARTS, Narrow
-from mulin.apps.voice.rules.rates import Rate, Which, months
+from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope
+from mulin.apps.voice.rules.rates import Rate, RateKind, list_months_back
 from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from tests.world import NOON, World, later, photo
 
-MARCH = Narrow((202603,))
+MARCH = RateScope((202603,))
 PHOTO = Photo(photo())
 
 
@@ -48,7 +48,7 @@ def test_of_too_few_nothing_is_shown() -> None:
 
 
 def test_months_go_back_over_the_year() -> None:
-    assert months(202601, 2) == [202601, 202512]
+    assert list_months_back(202601, 2) == [202601, 202512]
 
 
 class Street:
@@ -58,7 +58,7 @@ class Street:
         self.world = world
 
     def heard(self, now=NOON) -> str:
-        return intake.record(
+        return intake.record_voice(
             by=self.world.worker, now=now, words="灯", channel="counter", place=self.world.door
         ).voice.thread.number
 
@@ -75,22 +75,24 @@ class Street:
             now=now,
         )
         for other in numbers[1:]:
-            joining.link(voice=other, matter=numbers[0], by=self.world.worker, now=now)
+            joining.link_voice_to_matter(voice=other, matter=numbers[0], by=self.world.worker, now=now)
         return numbers[0], numbers
 
     def promised(self, number: str, now) -> None:
         due = to_local_date(now) + timedelta(days=3)
         holder = Matter.objects.get(thread__number=number).holder
         by = self.world.unit if holder == self.world.property else self.world.worker
-        answering.promise(number=number, what="修", due=due, by=by, now=now)
+        answering.make_commitment(number=number, what="修", due=due, by=by, now=now)
 
     def done(self, number: str, now) -> None:
         promise = Commitment.objects.filter(matter__thread__number=number, delivered_at=None).get()
         by = self.world.unit if promise.owner == self.world.property else self.world.worker
-        answering.deliver(number=number, commitment=promise.uuid, text="好了", photos=[PHOTO], by=by, now=now)
+        answering.deliver_commitment(
+            number=number, commitment=promise.uuid, text="好了", photos=[PHOTO], by=by, now=now
+        )
 
     def judged(self, voice: str, solved: object, satisfied: int, now) -> None:
-        judging.judge(
+        judging.record_evaluation(
             voice=voice,
             heard=True,
             solved=bool(solved),
@@ -106,8 +108,8 @@ def street(world: World) -> Street:
     return Street(world)
 
 
-def three(now, narrow: Narrow = MARCH) -> list[tuple[int, int, int]]:
-    found = rates.three(narrow, now=now, least=10)
+def three(now, narrow: RateScope = MARCH) -> list[tuple[int, int, int]]:
+    found = rates.compute_rates(narrow, now=now, least=10)
     return [(rate.good, rate.n, rate.silent) for rate in found]
 
 
@@ -129,7 +131,7 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
 
 def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
     number, _voices = street.opened()
-    clocks.pause(
+    clocks.pause_matter_clock(
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
     assert three(later(days=14))[0] == (0, 0, 0)
@@ -141,7 +143,7 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
     number, _voices = street.opened()
     street.promised(number, later(hours=1))
     street.done(number, later(hours=2))
-    judging.close_windows(now=later(days=9))
+    judging.close_evaluation_windows(now=later(days=9))
     assert three(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
 
 
@@ -157,7 +159,7 @@ def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, wo
     street.judged(first, solved=True, satisfied=5, now=later(days=3))
     street.judged(second, solved=True, satisfied=4, now=later(days=3))
     assert three(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
-    judging.say_again(voice=first, text="又暗了", by=world.worker, now=later(days=10))
+    judging.reopen_closed_matter(voice=first, text="又暗了", by=world.worker, now=later(days=10))
     assert three(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
     assert [row.result for row in Round.objects.order_by("number")] == ["not_solved", "again", ""]
     assert not list(checks.run_integrity_checks())
@@ -165,7 +167,7 @@ def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, wo
 
 def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, world: World) -> None:
     number, (voice,) = street.opened()
-    answering.explain(number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1))
+    answering.explain_cannot_be_done(number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1))
     street.judged(voice, solved=True, satisfied=4, now=later(hours=2))
     assert three(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
 
@@ -173,9 +175,9 @@ def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, w
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
     number, _one = street.opened()
     other, _two = street.opened()
-    joining.merge(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
+    joining.merge_matters(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
     assert three(later(days=30))[0] == (0, 1, 1)
-    joining.unmerge(number=other, by=world.worker, now=later(hours=2), reason="两件")
+    joining.unmerge_matter(number=other, by=world.worker, now=later(hours=2), reason="两件")
     assert three(later(days=30))[0] == (0, 2, 2)
     assert not list(checks.run_integrity_checks())
 
@@ -192,18 +194,18 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
             for voice in voices[: dice.choice([0, 1, 3])]:
                 if Matter.objects.get(thread__number=number).phase == "done":
                     street.judged(voice, dice.random() < 0.7, dice.randint(1, 5), start + timedelta(days=11))
-    judging.close_windows(now=end)
+    judging.close_evaluation_windows(now=end)
     assert all(sum(one) for one in three(end))
-    narrows = [MARCH, Narrow((202603,), place="BG/GH/"), Narrow((202603,), unit=str(world.property.uuid))]
-    narrows += [Narrow((202603,), category="noise"), Narrow((202603, 202602))]
+    narrows = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
+    narrows += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
     for narrow in narrows:
-        whole = rates.three(narrow, now=end, least=1)
+        whole = rates.compute_rates(narrow, now=end, least=1)
         for which, rate in whole.named():
-            counted = {part: rates.rows(which, part, narrow, now=end).count() for part in PARTS}
+            counted = {part: rates.list_rounds_behind_rate(which, part, narrow, now=end).count() for part in PARTS}
             assert (rate.good, rate.n, rate.silent) == (counted["good"], counted["all"], counted["silent"])
             assert counted["good"] + counted["rest"] == counted["all"]
-        for by in BY:
-            found = rates.table(by, narrow, now=end, least=1).values()
+        for by in GROUPINGS:
+            found = rates.compute_rates_by_group(by, narrow, now=end, least=1).values()
             for index in range(3):
                 assert sum(one[index].n for one in found) == whole[index].n
                 assert sum(one[index].good for one in found) == whole[index].good
@@ -245,4 +247,4 @@ def test_a_strange_address_is_answered(junk: str) -> None:
 
 
 def test_which_names_are_binding() -> None:
-    assert [*Which] == ["answered", "solved", "satisfied"]
+    assert [*RateKind] == ["answered", "solved", "satisfied"]

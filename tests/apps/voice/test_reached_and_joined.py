@@ -10,8 +10,8 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake, joining
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.alike import alike
-from mulin.apps.voice.queries.open_texts import everything, keeper
+from mulin.apps.voice.queries.alike import find_similar_items
+from mulin.apps.voice.queries.open_texts import build_full_index, keeper
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
@@ -39,7 +39,7 @@ def test_who_rings_up_leaves_her_number_and_is_rung_back(world: World) -> None:
     new = Voice.objects.latest("pk")
     assert (new.speaker.phone, new.speaker_phone) == ("00000008888", "")  # it stands in her registration
     opened(world, nobody.thread.number)
-    answering.accept(number=nobody.thread.number, by=world.unit, now=timezone.now())
+    answering.accept_matter(number=nobody.thread.number, by=world.unit, now=timezone.now())
     assert {row.way for row in Notification.objects.filter(number=nobody.thread.number)} == {Channel.CALL}
 
 
@@ -68,7 +68,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     client.post(door, given)
     assert f"归在 {number}" in said
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
-    assert VoiceLink.objects.latest("pk").reason == joining.HERSELF
+    assert VoiceLink.objects.latest("pk").reason == joining.SELF_LINK_REASON
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -86,8 +86,8 @@ def test_what_cannot_join_is_heard_all_the_same(world: World) -> None:
 
 
 def test_neighbours_behind_one_address_are_all_heard(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("mulin.apps.voice.views.enough.A_DAY", 2)
-    monkeypatch.setattr("mulin.apps.voice.views.enough.FROM_ONE_ADDRESS", 6)
+    monkeypatch.setattr("mulin.apps.voice.views.enough.DAILY_LIMIT", 2)
+    monkeypatch.setattr("mulin.apps.voice.views.enough.DAILY_LIMIT_PER_IP", 6)
     given = {"community": world.gh.pk, "kind": "complaint"}
     flood = [Client().post("/say/", {**given, "words": "太臭了", "key": f"a{n}"}).status_code for n in range(4)]
     others = [Client().post("/say/", {**given, "words": f"{n} 号楼漏水", "key": f"b{n}"}).status_code for n in range(6)]
@@ -107,7 +107,7 @@ def test_merging_and_taking_out_are_chosen_not_typed(world: World) -> None:
     assert client.post(do, {"into": first, "number": "", "reason": "同一盏灯"}).status_code == 302
     assert Matter.objects.get(thread__number=first).voice_count == 2
     extra = heard(world, "单元门关不上").voice.thread.number
-    joining.link(voice=extra, matter=first, by=world.worker, now=timezone.now())
+    joining.link_voice_to_matter(voice=extra, matter=first, by=world.worker, now=timezone.now())
     assert f'name="number" value="{extra}"' in client.get(f"/desk/matter/{first}/?do=unlink").content.decode()
     assert client.post(f"/desk/matter/{first}/unlink/", {"number": extra, "reason": "说的是门"}).status_code == 302
     assert Voice.objects.get(thread__number=extra).state == "waiting"
@@ -121,7 +121,7 @@ def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> Non
     number = heard(world, "三楼的楼道灯坏了").voice.thread.number
     opened(world, number, title="三楼的楼道灯不亮")
     for _ in range(120):
-        intake.record(by=Viewer(), now=NOON, words="楼道灯不亮", channel="web", place=world.gh, with_slip=False)
-    keeper.replace_snapshot(everything(to_local_date(NOON)))  # so many are read in the background otherwise
-    found = alike("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
+        intake.record_voice(by=Viewer(), now=NOON, words="楼道灯不亮", channel="web", place=world.gh, with_slip=False)
+    keeper.replace_snapshot(build_full_index(to_local_date(NOON)))  # so many are read in the background otherwise
+    found = find_similar_items("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
     assert [one.number for one in found] == [number]

@@ -14,7 +14,7 @@ from mulin.apps.voice import personal_data
 from mulin.apps.voice.actions import intake, judging
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import alike
+from mulin.apps.voice.queries.alike import find_similar_items
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.core.access.models import Look
 from mulin.core.jobs.running import run_next_job
@@ -105,9 +105,9 @@ def test_a_recording_survives_another_error_of_the_form(world: World) -> None:
 
 def test_two_recordings_are_not_taken_for_the_same_words(world: World) -> None:
     one, _other = (heard(world, "", recording=amr()).voice for _time in range(2))
-    assert not voices.same_words(one, world.worker).exists()
+    assert not voices.list_identical_voices(one, world.worker).exists()
     for text in (one.words.text, "录音 GH-2026"):
-        assert alike(text, viewer=world.worker, path=world.gh.path, now=later(hours=1)) == []
+        assert find_similar_items(text, viewer=world.worker, path=world.gh.path, now=later(hours=1)) == []
 
 
 def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
@@ -119,9 +119,9 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     her.post("/slip/", {"number": number, "secret": slip.secret})
     assert her.post(f"/slip/{number}/more/", {"recording": upload(wav(2)), "key": "m"}).status_code == 302
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "for_unit": True}
-    judging.judge(voice=number, recording=wav(3), by=holder_of(slip), now=later(hours=5), **verdict)
+    judging.record_evaluation(voice=number, recording=wav(3), by=holder_of(slip), now=later(hours=5), **verdict)
     with pytest.raises(Refusal):
-        judging.judge(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
+        judging.record_evaluation(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
     assert len(list_files()) == 3
     worker, unit = signed_in("gh-worker", "worker", world.gh), signed_in("unit-gh-property", None, world.gh)
     urls = list_sources(worker.get(f"/desk/matter/{number}/").text)
@@ -131,7 +131,7 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     as_photos = [url.replace("/say/recording/", other) for url in urls for other in ("/photo/", "/say/photo/")]
     for other in (unit, Client(), signed_in("yx-worker", "worker", world.yx)):
         assert {other.get(url).status_code for url in (*urls, *as_photos)} == {404}
-    assert [row.what for row in personal_data._lines(world.wang)].count("录音") == 3
+    assert [row.what for row in personal_data._list_personal_data_rows(world.wang)].count("录音") == 3
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -140,8 +140,8 @@ def test_broken_again_may_be_said_aloud(world: World) -> None:
     number, own = slip.voice.thread.number, {"by": holder_of(slip), "now": later(hours=5)}
     opened(world, number)
     delivered(world, number)
-    judging.judge(voice=number, heard=True, solved=True, satisfied=5, how="slip", **own)
-    assert judging.say_again(voice=number, text="", recording=wav(), **own).level == 1
+    judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **own)
+    assert judging.reopen_closed_matter(voice=number, text="", recording=wav(), **own).level == 1
     assert len(list_sources(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)) == 1
 
 
@@ -160,7 +160,7 @@ def test_withdrawing_during_the_conversion_leaves_no_file(
     attachments.write_attachment_file(Attachment.objects.get().uuid, b"left by a killed job", ".aac.m4a")
 
     def withdraw_meanwhile(data: bytes) -> sound.ValidatedRecording:
-        intake.withdraw(number=slip.voice.thread.number, by=holder_of(slip), now=later(hours=1), forget=True)
+        intake.withdraw_voice(number=slip.voice.thread.number, by=holder_of(slip), now=later(hours=1), forget=True)
         return sound.ValidatedRecording(data, "audio/mp4")
 
     monkeypatch.setattr(sound, "convert_to_aac", withdraw_meanwhile)
@@ -183,7 +183,7 @@ def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path
     assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
     shelf = Shelf(tmp_path / "backups")
     assert len(list(making.make(shelf, Rule(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
-    personal_data.release(Voice.objects.get(), by=world.worker, now=later(hours=3))
+    personal_data.erase_voice(Voice.objects.get(), by=world.worker, now=later(hours=3))
     assert list_files() == []
     assert list(making.make(shelf, Rule(), now=later(hours=4)).folder.rglob(f"{name.hex}*")) == []
     assert list(checks.run_integrity_checks()) == []

@@ -27,18 +27,18 @@ def send_three_times(action: Callable[..., Matter], by: Viewer, key: str) -> Non
 
 
 def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
-    slip = intake.record(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door)
+    slip = intake.record_voice(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door)
     number = slip.voice.thread.number
     how, speaker = {"number": number, "now": NOON}, Viewer(slips=frozenset([number]))
     text = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
     send_three_times(partial(matters.open_matter, ask=world.property, **text, **how), world.worker, "open")
 
-    answering.accept(by=world.unit, **how)
+    answering.accept_matter(by=world.unit, **how)
     due = to_local_date(NOON) + timedelta(days=2)
-    send_three_times(partial(answering.promise, what="换灯", due=due, **how), world.unit, "promise")
+    send_three_times(partial(answering.make_commitment, what="换灯", due=due, **how), world.unit, "promise")
 
     done = {"text": "换了", "photos": [answering.Photo(photo())]}
-    answering.deliver(commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **done, **how)
-    judge = partial(judging.judge, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON)
+    answering.deliver_commitment(commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **done, **how)
+    judge = partial(judging.record_evaluation, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON)
     send_three_times(judge, speaker, "judge")
-    send_three_times(partial(judging.say_again, voice=number, text="又不亮了", now=NOON), speaker, "again")
+    send_three_times(partial(judging.reopen_closed_matter, voice=number, text="又不亮了", now=NOON), speaker, "again")

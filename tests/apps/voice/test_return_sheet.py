@@ -26,7 +26,7 @@ def desk(world: World) -> Desk:
     first, second = (accept(world, record(world, ticket, march(6))) for ticket in ("0260302000100017", "DH02"))
     deliver(world, first)
     judge(first, solved=True, satisfied=5)
-    tickets.save_reply(number=second, text="修" * 301, by=world.worker, now=NOON)
+    tickets.save_ticket_reply(number=second, text="修" * 301, by=world.worker, now=NOON)
     return Desk(signed_in("gh-worker", "worker", world.gh))
 
 

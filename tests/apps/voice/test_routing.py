@@ -18,8 +18,8 @@ from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.models import Matter, Route
 from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.queries import routes
-from mulin.apps.voice.queries.timeline import story
-from mulin.apps.voice.rules.routing import choose
+from mulin.apps.voice.queries.timeline import build_thread_history
+from mulin.apps.voice.rules.routing import choose_route
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.places.models import Place
 from mulin.core.records import checks
@@ -53,7 +53,7 @@ ways = st.lists(
 
 @given(found=ways, path=st.sampled_from(["BG/GH/3/201/", "BG/GH/4/", "BG/YX/1/"]))
 def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: str) -> None:
-    chosen = choose(found, path, "noise")
+    chosen = choose_route(found, path, "noise")
     fitting = [way for way in found if path.startswith(way.place_path) and way.category in {"", "noise"}]
     if not fitting:
         assert chosen is None
@@ -66,10 +66,10 @@ def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: s
     )
 
 
-def suggested(world: World, category: str, day: date = TODAY) -> routes.Suggestion:
+def suggested(world: World, category: str, day: date = TODAY) -> routes.UnitSuggestion:
     cache.clear()
     units = list_units_for_place(world.door.path)
-    return routes.suggestions(world.door.path, known.names(), units=units, day=day)[category]
+    return routes.suggest_units(world.door.path, known.get_current_category_names(), units=units, day=day)[category]
 
 
 def add(world: World, place: Place, category: str, unit, *, day: date = TODAY) -> Route:
@@ -111,7 +111,7 @@ def test_gaps_are_named_place_by_place(world: World) -> None:
     add(world, world.street, "utilities", world.water)
     add(world, world.gh, "noise", world.committee)
     cache.clear()
-    found = {gap.category: gap for gap in routes.gaps(known.names().items(), day=TODAY)}
+    found = {gap.category: gap for gap in routes.find_route_gaps(known.get_current_category_names().items(), day=TODAY)}
     assert "utilities" not in found
     assert [place.name for place in found["noise"].places] == ["银杏里社区"]
     assert found["clean"].everywhere
@@ -131,7 +131,7 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
         set_by="x",
         set_at=NOON,
     )
-    number = intake.record(
+    number = intake.record_voice(
         by=world.worker, now=NOON, words="灯", channel="counter", place=world.door
     ).voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
@@ -147,10 +147,10 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
     assert client.post(f"/desk/voice/{number}/open/", data).status_code == 302
     matter = Matter.objects.get()
     assert matter.holder == world.property
-    asked = next(line for line in story(matter.thread) if line.verb == "asked")
+    asked = next(line for line in build_thread_history(matter.thread) if line.verb == "asked")
     assert "按分工表：桂花新村社区的楼道与公共设施归桂花新村物业" in asked.text
     with translation.override("en"):
-        told = next(line for line in story(matter.thread) if line.verb == "asked").text
+        told = next(line for line in build_thread_history(matter.thread) if line.verb == "asked").text
     assert "桂花新村社区" in told, "names without an English one stay"
     assert "按分工表" not in told
     kept = json.loads(Entry.objects.get(verb="asked").payload)["why"]
@@ -166,13 +166,15 @@ def test_whatever_language_a_worker_reads_the_register_keeps_the_same(world: Wor
 
 def test_an_entry_of_before_shows_the_text_it_holds() -> None:
     with translation.override("en"):
-        assert routes.told("按分工表：桂花新村社区的噪音归物业（街道会议）").startswith("按分工表")
-    assert routes.told("") == ""
-    assert "GH-2026-000002-9" in routes.told(routes.by_meeting("GH-2026-000002-9"))
+        assert routes.describe_assignment_reason("按分工表：桂花新村社区的噪音归物业（街道会议）").startswith(
+            "按分工表"
+        )
+    assert routes.describe_assignment_reason("") == ""
+    assert "GH-2026-000002-9" in routes.describe_assignment_reason(routes.build_meeting_reason("GH-2026-000002-9"))
 
 
 def accepted(world: World) -> str:
-    number = intake.record(
+    number = intake.record_voice(
         by=world.worker, now=NOON, words="水", channel="counter", place=world.door
     ).voice.thread.number
     matters.open_matter(
@@ -185,7 +187,7 @@ def accepted(world: World) -> str:
         by=world.worker,
         now=NOON,
     )
-    answering.accept(number=number, by=world.unit, now=later(hours=1))
+    answering.accept_matter(number=number, by=world.unit, now=later(hours=1))
     return number
 
 
@@ -197,32 +199,36 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
     number = accepted(world)
     end = get(number).due_at
     with pytest.raises(Refusal, match="先接的负责到底"):
-        matters.ask(number=number, unit=world.water, by=world.worker, now=later(hours=2))
-    answering.hand_over(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
+        matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
+    answering.propose_handover(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
     assert (get(number).holder, get(number).due_at) == (world.property, end)
-    assert "对方答应以前，还由桂花新村物业负责" in story(get(number).thread)[-1].what
+    assert "对方答应以前，还由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
     for nobody in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
             answering.answer_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
     assert get(number).holder == world.property
     answering.answer_handover(number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3))
     assert (get(number).holder, get(number).handover) == (world.property, "")
-    answering.hand_over(number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4))
+    answering.propose_handover(
+        number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4)
+    )
     answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
     assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", end)
     with pytest.raises(Http404):
-        answering.promise(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
+        answering.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world: World) -> None:
     number = accepted(world)
-    answering.hand_over(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
+    answering.propose_handover(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
     client = signed_in("unit-water", None, world.street)
     assert number in client.get("/unit/").content.decode()
     page = client.get(f"/unit/matter/{number}/").content.decode()
     assert f'button--primary" href="/unit/matter/{number}/?do=take"' in page
-    answering.promise(number=number, what="先堵上", due=TODAY + timedelta(days=1), by=world.unit, now=later(hours=3))
+    answering.make_commitment(
+        number=number, what="先堵上", due=TODAY + timedelta(days=1), by=world.unit, now=later(hours=3)
+    )
     assert get(number).handover == ""
     with pytest.raises(Refusal):
         answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))

@@ -27,13 +27,13 @@ from tests.world import NOON, World, photo
 
 
 def printed(world: World, form: str = Sheet.Form.SAY, copies: int = 1, voice: Voice | None = None) -> list[Sheet]:
-    return sheets.print_sheets(form=form, place=world.gh, copies=copies, voice=voice, by=world.worker, now=NOON)
+    return sheets.create_paper_sheets(form=form, place=world.gh, copies=copies, voice=voice, by=world.worker, now=NOON)
 
 
 def delivered(world: World) -> str:
     """A voice recorded by the worker whose matter waits to be judged."""
     now = timezone.now()
-    slip = intake.record(
+    slip = intake.record_voice(
         by=world.worker,
         now=now,
         words="楼道灯不亮。",
@@ -44,8 +44,10 @@ def delivered(world: World) -> str:
     number = slip.voice.thread.number
     facts = {"title": "楼道灯", "description": "三楼不亮", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **facts)
-    answering.promise(number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now)
-    answering.deliver(
+    answering.make_commitment(
+        number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
+    )
+    answering.deliver_commitment(
         number=number,
         commitment=Commitment.objects.get().uuid,
         text="换了",
@@ -128,9 +130,9 @@ def test_sheets_of_another_community_stay_closed(world: World) -> None:
     assert stranger.post("/desk/paper/", {"code": sheet.code}).status_code == 422
     assert stranger.get(f"/desk/paper/{sheet.code}/").status_code == 404
     with pytest.raises(Http404):
-        sheets.type_in(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
+        sheets.type_in_sheet(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
     with pytest.raises(Http404):
-        sheets.print_sheets(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
+        sheets.create_paper_sheets(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
     with pytest.raises(Refusal):
         printed(world, copies=101)
 
@@ -158,7 +160,9 @@ def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(w
     assert sheet.typed_at is None
     colleague = signed_in("callback", "callback", world.street)
     assert colleague.get(f"/desk/paper/{sheet.code}/").status_code == 404  # she rings people up, she types no paper
-    sheets.type_in(code=sheet.code, by=world.colleague, now=timezone.now(), act=lambda found: found.voice.thread.number)
+    sheets.type_in_sheet(
+        code=sheet.code, by=world.colleague, now=timezone.now(), act=lambda found: found.voice.thread.number
+    )
     sheet.refresh_from_db()
     assert sheet.number == number
 
@@ -180,7 +184,7 @@ def test_a_judgement_from_paper_says_so_and_reopens(world: World) -> None:
 
 
 def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
-    slip = intake.record(
+    slip = intake.record_voice(
         by=world.worker,
         now=timezone.now(),
         words="楼道灯不亮。",
@@ -193,7 +197,7 @@ def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
     page = f"/desk/hers/{number}/"
     refused = client.post(page, {"what": "confirm", "text": "", "key": "1"})  # who wrote it down does not confirm it
     assert refused.status_code == 422
-    intake.confirm(number=number, by=world.colleague, now=timezone.now())
+    intake.confirm_recorded_words(number=number, by=world.colleague, now=timezone.now())
     assert client.post(page, {"what": "more", "text": "", "key": "2"}).status_code == 422
     for what, text in (("more", "是三楼"), ("show", ""), ("hide", ""), ("withdraw", "")):
         assert client.post(page, {"what": what, "text": text, "key": what}).status_code == 302, what
@@ -207,7 +211,7 @@ def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
 
 
 def test_confirming_by_slip(world: World) -> None:
-    slip = intake.record(by=world.worker, now=NOON, words="灯坏了", channel="counter", place=world.door, key="k")
+    slip = intake.record_voice(by=world.worker, now=NOON, words="灯坏了", channel="counter", place=world.door, key="k")
     number = slip.voice.thread.number
     client = Client()
     client.post("/slip/", {"number": number, "secret": slip.secret})

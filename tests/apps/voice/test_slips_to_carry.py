@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
 def said(world: World, at: str, words: str, name: str = "") -> str:
     place = get_or_create_door(community=world.gh, text=at, by=world.worker, now=later()) if at else world.gh
     speaker = intake.Speaker(name=name)
-    made = intake.record(
+    made = intake.record_voice(
         by=world.worker, now=later(), words=words, channel="paper", place=place, speaker=speaker, with_slip=False
     )
     return made.voice.thread.number

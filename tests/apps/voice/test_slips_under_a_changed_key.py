@@ -17,12 +17,12 @@ def world(db: None) -> World:
 
 def test_a_slip_of_the_former_key_still_opens_its_voice(world: World, settings: Any) -> None:
     said = {"by": world.worker, "now": NOON, "words": "灯不亮", "channel": "counter", "place": world.door}
-    before = intake.record(**said)
+    before = intake.record_voice(**said)
     former, settings.SECRET_KEY = settings.SECRET_KEY, "quite another key " * 4
-    assert not slips.fits(before.voice, before.secret)
+    assert not slips.is_receipt_secret_valid(before.voice, before.secret)
     settings.SECRET_KEY_FALLBACKS = ["one in between", former]
-    assert slips.fits(before.voice, before.secret)
-    assert not slips.fits(before.voice, slips.make_secret("GH-2026-000001-1", "else"))
-    after = intake.record(**said)
+    assert slips.is_receipt_secret_valid(before.voice, before.secret)
+    assert not slips.is_receipt_secret_valid(before.voice, slips.derive_receipt_secret("GH-2026-000001-1", "else"))
+    after = intake.record_voice(**said)
     settings.SECRET_KEY_FALLBACKS = []
-    assert slips.fits(after.voice, after.secret)
+    assert slips.is_receipt_secret_valid(after.voice, after.secret)

@@ -11,8 +11,8 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.categories import filed_under
-from mulin.apps.voice.queries.voices import own_page
+from mulin.apps.voice.queries.categories import match_hotline_category
+from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core.records import checks
 from tests.browsers import signed_in
 from tests.world import World
@@ -28,7 +28,7 @@ def worker(world: World) -> Client:
 
 def say(world: World, *words: str, **more: Any) -> list[str]:
     said = {"by": world.worker, "now": timezone.now(), "channel": "counter", "place": world.door, **more}
-    return [intake.record(words=one, **said).voice.thread.number for one in words]
+    return [intake.record_voice(words=one, **said).voice.thread.number for one in words]
 
 
 def opened(world: World, *titles: str) -> list[str]:
@@ -54,7 +54,9 @@ def test_a_ticked_heap_is_answered_whole_and_the_sentence_is_kept(world: World, 
     assert 'value="下午来水。"' in worker.get(f"/desk/voice/{last}/?do=answer").text
     assert "下午来水" not in stranger.get("/desk/sentences/").text
     worker.post(f"/desk/voice/{last}/answer/", {"sentence": "下午来水。", "text": "灯也修。"})
-    assert own_page(Voice.objects.get(thread__number=last), now=timezone.now()).answer == "下午来水。\n灯也修。"
+    assert (
+        build_speaker_page(Voice.objects.get(thread__number=last), now=timezone.now()).answer == "下午来水。\n灯也修。"
+    )
     assert "下午来水" not in worker.post("/desk/sentences/", {"drop": "下午来水。"}, follow=True).text
 
 
@@ -107,4 +109,4 @@ def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) 
     [("环境卫生", "clean"), ("物业管理", "property"), ("噪音扰民", "noise"), ("投诉", ""), ("咨询", "")],
 )
 def test_the_category_of_a_hotline_is_read_where_one_of_ours_fits(world: World, named: str, code: str) -> None:
-    assert filed_under(named) == code
+    assert match_hotline_category(named) == code

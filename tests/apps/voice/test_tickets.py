@@ -13,9 +13,9 @@ from django.test.utils import CaptureQueriesContext
 from mulin.apps.voice import ticket_rows
 from mulin.apps.voice.actions import answering, attributing, clocks, intake, joining, judging, matters, tickets
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.tickets import Ticket
+from mulin.apps.voice.actions.tickets import HotlineTicket
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
-from mulin.apps.voice.personal_data import release
+from mulin.apps.voice.personal_data import erase_voice
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, owed
@@ -39,7 +39,7 @@ def world(db: None) -> Iterator[World]:
 
 
 def record(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
-    told = Ticket(ticket, due, march(2, 9), bool(more.pop("confidential", False)))
+    told = HotlineTicket(ticket, due, march(2, 9), bool(more.pop("confidential", False)))
     said = {"words": "井盖半夜响", "community": world.gh, "by": world.worker, "now": NOON, **more}
     return tickets.record_ticket(ticket=told, **said).thread.number
 
@@ -54,28 +54,30 @@ def get_due(number: str) -> datetime | None:
 
 
 def promise(world: World, number: str, day: int = 20) -> None:
-    answering.promise(number=number, what="换井盖", due=date(2026, 3, day), by=world.unit, now=NOON)
+    answering.make_commitment(number=number, what="换井盖", due=date(2026, 3, day), by=world.unit, now=NOON)
 
 
 def deliver(world: World, number: str) -> None:
     promise(world, number)
     owed_now = Commitment.objects.get(matter__thread__number=number).uuid
     proof = {"text": "井盖已更换。", "photos": [Photo(photo())], "by": world.unit, "now": later(days=1)}
-    answering.deliver(number=number, commitment=owed_now, **proof)
+    answering.deliver_commitment(number=number, commitment=owed_now, **proof)
 
 
 def judge(number: str, *, solved: bool, satisfied: int) -> None:
     answers = {"heard": True, "solved": solved, "satisfied": satisfied}
-    judging.judge(voice=number, how="slip", by=Viewer(slips=frozenset({number})), now=later(days=2), **answers)
+    judging.record_evaluation(
+        voice=number, how="slip", by=Viewer(slips=frozenset({number})), now=later(days=2), **answers
+    )
 
 
 def set_due(world: World, number: str, due: datetime | None, ticket: str = "DH01") -> None:
-    tickets.correct_ticket(number=number, ticket=Ticket(ticket, due, march(2, 9)), by=world.worker, now=NOON)
+    tickets.correct_ticket(number=number, ticket=HotlineTicket(ticket, due, march(2, 9)), by=world.worker, now=NOON)
 
 
 def read_rows(world: World, keys: list[str] | None = None, by: Viewer | None = None) -> list[dict]:
     query = RowQuery(by or world.worker, world.street.path, date(2026, 3, 1), date(2026, 3, 31), keys)
-    return [dict(row.values) for row in ticket_rows.list_rows(query)]
+    return [dict(row.values) for row in ticket_rows.list_ticket_rows(query)]
 
 
 def list_tasks(viewer: Viewer, kind: str) -> list[date]:
@@ -93,43 +95,47 @@ def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world
 def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered(world: World) -> None:
     number = accept(world, record(world, due=march(4)))
     promise(world, number, 10)
-    answering.propose_date(number=number, due=date(2026, 3, 12), text="等井盖", by=world.unit, now=NOON)
-    matters.agree_date(number=number, agreed=True, by=world.worker, now=NOON)
-    clocks.pause(number=number, reason="material", until=date(2026, 3, 3), text="", by=world.worker, now=NOON)
+    answering.propose_commitment_date(number=number, due=date(2026, 3, 12), text="等井盖", by=world.unit, now=NOON)
+    matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=NOON)
+    clocks.pause_matter_clock(
+        number=number, reason="material", until=date(2026, 3, 3), text="", by=world.worker, now=NOON
+    )
     assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(4), [date(2026, 3, 3)])
     set_due(world, number, march(6))
     assert get_due(number) == march(6)
-    tickets.mark_replied(number=number, by=world.worker, now=NOON)
+    tickets.mark_ticket_replied(number=number, by=world.worker, now=NOON)
     assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(15), [date(2026, 3, 14)])
-    tickets.mark_replied(number=number, replied=False, by=world.worker, now=NOON)
+    tickets.mark_ticket_replied(number=number, replied=False, by=world.worker, now=NOON)
     assert get_due(number) == march(6)
 
 
 def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(world: World) -> None:
     number = accept(world, record(world, due=march(3)))
     promise(world, number)
-    assert clocks.tell_late(now=march(4, 1)) == 1
-    clocks.pause(number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=march(4, 1))
-    assert clocks.tell_late(now=march(4, 2)) == 0
+    assert clocks.escalate_overdue_matters(now=march(4, 1)) == 1
+    clocks.pause_matter_clock(
+        number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=march(4, 1)
+    )
+    assert clocks.escalate_overdue_matters(now=march(4, 2)) == 0
 
 
 def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
     home, away = accept(world, record(world, "DH02")), record(world, due=march(3))
     own, how = get_due(home), {"by": world.worker, "now": NOON, "reason": "同一处"}
-    joining.link(voice=away, matter=home, **how)
+    joining.link_voice_to_matter(voice=away, matter=home, **how)
     assert get_due(home) == march(3)
-    joining.unlink(voice=away, matter=home, **how)
+    joining.unlink_voice_from_matter(voice=away, matter=home, **how)
     assert (get_due(home), Voice.objects.get(ticket="DH01").due_at) == (own, march(3))
-    joining.link(voice=away, matter=home, **how)
-    joining.split(number=home, voices=[away], **WORDING, **how)
+    joining.link_voice_to_matter(voice=away, matter=home, **how)
+    joining.split_matter(number=home, voices=[away], **WORDING, **how)
     assert (get_due(home), get_due(away)) == (own, march(3))
-    joining.merge(number=away, into=home, **how)
+    joining.merge_matters(number=away, into=home, **how)
     set_due(world, away, march(3, 9))
     assert get_due(home) == march(3, 9)
-    joining.unmerge(number=away, **how)
+    joining.unmerge_matter(number=away, **how)
     assert (get_due(home), get_due(away)) == (own, march(3, 9))
-    joining.merge(number=away, into=home, **how)
-    intake.withdraw(number=away, by=world.worker, now=NOON)
+    joining.merge_matters(number=away, into=home, **how)
+    intake.withdraw_voice(number=away, by=world.worker, now=NOON)
     assert get_due(home) == own
 
 
@@ -145,14 +151,14 @@ def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(world: World, 
 @pytest.mark.parametrize(
     ("ticket", "said"),
     [
-        (Ticket("ＤＨ 01"), "已经登记过了"),
-        (Ticket(" "), "工单号"),
-        (Ticket("DH02", march(2, 8), march(2, 9)), "比交办时间还早"),
-        (Ticket("DH02", handed_at=march(3)), "不能在将来"),
-        (Ticket("DH02", march(3).replace(year=2062)), "年份"),
+        (HotlineTicket("ＤＨ 01"), "已经登记过了"),
+        (HotlineTicket(" "), "工单号"),
+        (HotlineTicket("DH02", march(2, 8), march(2, 9)), "比交办时间还早"),
+        (HotlineTicket("DH02", handed_at=march(3)), "不能在将来"),
+        (HotlineTicket("DH02", march(3).replace(year=2062)), "年份"),
     ],
 )
-def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: Ticket, said: str) -> None:
+def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: HotlineTicket, said: str) -> None:
     record(world)
     with pytest.raises(Refusal, match=said):
         tickets.record_ticket(ticket=ticket, words="井盖响", community=world.gh, by=world.worker, now=NOON)
@@ -162,7 +168,7 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
     number = accept(world, record(world, due=march(6), heard_at=march(1, 22)))
     promise(world, accept(world, record(world, "DH02")))
     deliver(world, number)
-    judging.close_windows(now=later(days=30))
+    judging.close_evaluation_windows(now=later(days=30))
     done, running = read_rows(world)
     assert {key: done[key] for key in ("ticket", "heard", "due", "finished", "solved", "satisfaction", "handler")} == {
         "ticket": "DH01",
@@ -185,10 +191,10 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
 )
 def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, word: str, *, solved: bool) -> None:
     number, silent = accept(world, record(world)), record(world, "DH02")
-    joining.link(voice=silent, matter=number, by=world.worker, now=NOON)
+    joining.link_voice_to_matter(voice=silent, matter=number, by=world.worker, now=NOON)
     deliver(world, number)
     judge(number, solved=solved, satisfied=satisfied)
-    judging.close_windows(now=later(days=30))
+    judging.close_evaluation_windows(now=later(days=30))
     assert [(row["solved"], row["satisfaction"]) for row in read_rows(world)] == [(solved, word), (None, "未评价")]
 
 
@@ -196,18 +202,18 @@ def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
     number = accept(world, record(world))
     deliver(world, number)
     judge(number, solved=True, satisfied=5)
-    judging.say_again(voice=number, text="又响了", by=Viewer(slips=frozenset({number})), now=later(days=5))
+    judging.reopen_closed_matter(voice=number, text="又响了", by=Viewer(slips=frozenset({number})), now=later(days=5))
     assert [(row["solved"], row["finished"]) for row in read_rows(world)] == [(None, None)]
 
 
 def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) -> None:
     number, wording = accept(world, record(world)), "社区已到现场查看。" * 40
-    tickets.save_reply(number=number, text=wording, by=world.worker, now=NOON)
+    tickets.save_ticket_reply(number=number, text=wording, by=world.worker, now=NOON)
     deliver(world, number)
     assert read_rows(world)[0]["reply"] == f"{wording}3月3日办结：井盖已更换。"
-    tickets.save_reply(number=number, text="", by=world.worker, now=later(days=1))
+    tickets.save_ticket_reply(number=number, text="", by=world.worker, now=later(days=1))
     assert read_rows(world)[0]["reply"].startswith("3月2日受理。")
-    release(Voice.objects.get(), by=SYSTEM, now=later(days=2))
+    erase_voice(Voice.objects.get(), by=SYSTEM, now=later(days=2))
     assert not Sealed.objects.filter(text=wording).exists()
 
 
@@ -229,24 +235,24 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     how = {"number": number, "by": world.worker, "now": NOON}
     for act in (
         lambda: matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **how),
-        lambda: intake.consent(public=True, **how),
-        lambda: attributing.put_down_to(person=world.wang, **how),
+        lambda: intake.set_words_public(public=True, **how),
+        lambda: attributing.reassign_voice_speaker(person=world.wang, **how),
     ):
         with pytest.raises(Refusal, match="保密"):
             act()
     accept(world, number)
     with pytest.raises(Refusal, match="保密"):
-        answering.reply(text="已致电 0000-0001-001", **how)
+        answering.reply_to_evaluation(text="已致电 0000-0001-001", **how)
     assert list(Notification.objects.values_list("person", flat=True).distinct()) == [None]
 
 
 def test_secrecy_that_is_noted_later_takes_the_voice_off_her_record_and_door(world: World) -> None:
     said = {"words": "王桂芳说楼上搭建", "channel": "phone", "place": world.door, "words_public": True}
-    number = intake.record(
+    number = intake.record_voice(
         speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **said
     ).voice.thread.number
     accept(world, number)
-    ticket = replace(Ticket("DH01"), confidential=True)
+    ticket = replace(HotlineTicket("DH01"), confidential=True)
     voice = tickets.correct_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
     assert voice.shown_words == "***说楼上搭建"
     assert (voice.speaker, voice.place, voice.words_public, voice.telephone) == (None, world.gh, False, "00000001001")

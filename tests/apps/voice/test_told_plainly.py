@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db
 def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     world, now = build(), timezone.now()
     heard = now - timedelta(days=3)
-    said = intake.record(
+    said = intake.record_voice(
         by=world.worker, now=now, heard_at=heard, words="楼道灯坏了", channel="counter", place=world.door
     )
     number, worker = said.voice.thread.number, signed_in("gh-worker", "worker", world.gh)

@@ -59,7 +59,7 @@ def test_once_somebody_has_seen_it_it_stands(world: World, wrong: tuple[Client, 
     assert "已经印了回执" in refused.content.decode()
     assert "楼道灯不亮" in refused.content.decode()
     assert Voice.objects.count() == 1
-    intake.record(by=world.colleague, now=timezone.now(), words="别人记的", channel="counter", place=world.gh)
+    intake.record_voice(by=world.colleague, now=timezone.now(), words="别人记的", channel="counter", place=world.gh)
     others = Voice.objects.latest("pk").thread.number
     assert "别人记的" not in client.get(f"/desk/say/?anew={others}").content.decode()
 

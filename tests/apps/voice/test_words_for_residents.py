@@ -21,7 +21,7 @@ STAFF_WORDS = re.compile(r".{0,10}(?:诉求|工单|派单).{0,10}")
 
 def test_public_pages_never_use_the_words_of_the_staff(world: World, client: Client) -> None:
     number = open_matter(world, "楼道灯坏了", NOON, world.property)
-    answering.promise(number=number, what="换灯", due=NOON.date() + timedelta(days=1), by=world.unit, now=NOON)
+    answering.make_commitment(number=number, what="换灯", due=NOON.date() + timedelta(days=1), by=world.unit, now=NOON)
     deliver(world, number, "换灯", NOON)
     assert STAFF_WORDS.search(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)
 

@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake, judging, matters, whereabouts
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.whereabouts import Where
+from mulin.apps.voice.actions.whereabouts import ProblemLocation
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core.records import checks
@@ -33,9 +33,9 @@ def pictures(number: int) -> list[Photo]:
 
 
 def judged(world: World, number: str, **more: object) -> Matter:
-    slip = holder_of(intake.Slip(Voice.objects.get(thread__number=number), ""))
+    slip = holder_of(intake.Receipt(Voice.objects.get(thread__number=number), ""))
     given = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
-    return judging.judge(voice=number, by=slip, now=later(hours=5), **given)  # type: ignore[arg-type]
+    return judging.record_evaluation(voice=number, by=slip, now=later(hours=5), **given)  # type: ignore[arg-type]
 
 
 def unit_page(world: World, number: str) -> str:
@@ -48,7 +48,7 @@ def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: Worl
     number = heard(world).voice.thread.number
     opened(world, number)
     delivered(world, number)
-    intake.correct(
+    intake.add_voice_supplement(
         number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=pictures(1), key="m"
     )
     assert judged(world, number, for_unit=True, photos=pictures(2)).level == 1
@@ -80,7 +80,7 @@ def test_what_was_written_before_stays_private(world: World) -> None:
     number = heard(world, where="三幢二楼").voice.thread.number
     opened(world, number)
     delivered(world, number)
-    intake.correct(number=number, words=MORE, by=world.worker, now=later(hours=4))
+    intake.add_voice_supplement(number=number, words=MORE, by=world.worker, now=later(hours=4))
     judged(world, number)
     assert {*Correction.objects.values_list("for_unit", flat=True)} == {False}
     page = unit_page(world, number)
@@ -92,12 +92,12 @@ def test_what_was_written_before_stays_private(world: World) -> None:
 
 
 def test_a_speaker_takes_her_photos_and_words_along(world: World) -> None:
-    slip = heard(world, photos=pictures(3), where=Where("三幢二楼", for_unit=True))
+    slip = heard(world, photos=pictures(3), where=ProblemLocation("三幢二楼", for_unit=True))
     number = slip.voice.thread.number
     opened(world, number)
     assert "三幢二楼" in unit_page(world, number)
     assert Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).count() == 3
-    intake.withdraw(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
+    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
     assert not Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).exists()
     assert "三幢二楼" not in unit_page(world, number)
     assert list(checks.run_integrity_checks()) == []
@@ -109,9 +109,9 @@ def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) 
     opened(world, number)
     delivered(world, number)
     judged(world, number, solved=True, comment="")
-    judging.say_again(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
+    judging.reopen_closed_matter(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
     assert unit_page(world, number).index(AGAIN) < unit_page(world, number).index("基本信息")
-    intake.withdraw(number=number, by=holder_of(slip), now=later(days=4), forget=True)
+    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(days=4), forget=True)
     assert AGAIN not in unit_page(world, number)
     assert list(checks.run_integrity_checks()) == []
 
@@ -130,18 +130,25 @@ def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
             opened(world, number, **words)
     opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
     with pytest.raises(Refusal, match="不能写反映人的门牌"):
-        answering.report(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
-    answering.report(number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2))
+        answering.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
+    answering.report_matter_progress(
+        number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2)
+    )
     assert "3 幢二楼" in Client().get(f"/t/{number}/").content.decode()
 
 
 def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: World) -> None:
     slip = heard(
-        world, "银杏里菜场门口积水", speaker=intake.Speaker(name="小满"), where=Where("3幢门口", for_unit=True)
+        world,
+        "银杏里菜场门口积水",
+        speaker=intake.Speaker(name="小满"),
+        where=ProblemLocation("3幢门口", for_unit=True),
     )
     number, due = slip.voice.thread.number, slip.voice.due_at
     with pytest.raises(Refusal, match="另一个社区"):
-        whereabouts.hand_to(number=number, community=world.gh, text="", by=world.worker, now=later(hours=1))
+        whereabouts.transfer_voice_to_community(
+            number=number, community=world.gh, text="", by=world.worker, now=later(hours=1)
+        )
     worker = signed_in("gh-worker", "worker", world.gh)
     sent = worker.post(f"/desk/voice/{number}/elsewhere/", {"community": world.yx.pk, "text": "是银杏里的菜场"})
     assert sent.status_code == 302
@@ -169,7 +176,9 @@ def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -
     number = heard(world).voice.thread.number
     opened(world, number)
     assert "没有写明" in unit_page(world, number)
-    whereabouts.say_where(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
+    whereabouts.set_voice_location(
+        number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2)
+    )
     page = unit_page(world, number)
     assert "厨房水槽下面" in page
     assert "3 幢 201" in page, "she agreed"
@@ -178,7 +187,7 @@ def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -
 
 
 def test_her_own_door_typed_as_the_place_is_not_said_to_be_hers(world: World) -> None:
-    where = whereabouts.written("3-201 门口", home=world.door)
+    where = whereabouts.parse_problem_location("3-201 门口", home=world.door)
     number = heard(world, where=where).voice.thread.number
     prefilled = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
     assert 'name="where" value="3 幢"' in prefilled
@@ -215,9 +224,9 @@ def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     due = to_local_date(timezone.now()) + timedelta(days=2)
-    answering.promise(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
+    answering.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
     promise = Commitment.objects.get()
-    answering.deliver(
+    answering.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=pictures(1), by=world.unit, now=timezone.now()
     )
     her = Client()

@@ -237,7 +237,7 @@ def test_many_voices_ask_the_same_few_questions(town, wang, herself, worker):
     few = None
     for number in range(20):
         people.record_consent(person=wang, purpose="news", wording=f"第{number}次", by=SYSTEM, now=timezone.now())
-        intake.record(
+        intake.record_voice(
             by=town.worker,
             now=timezone.now(),
             words=f"第{number}件",

@@ -9,11 +9,14 @@ from mulin.core.jobs.models import Job, State
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, who_may
 
-UNCHECKED = {jobs.enqueue_job: Step(whole_street.ask), asking.enqueue_job: Step(whole_street.ask)}
+UNCHECKED = {
+    jobs.enqueue_job: Step(whole_street.enqueue_pairing_job),
+    asking.enqueue_job: Step(whole_street.enqueue_pairing_job),
+}
 
 
 @who_may({asking.retry_failed_job: "system.run anywhere"})
 def test_trying_a_job_again(s: Scene) -> None:
-    job = whole_street.ask(path=s.world.gh.path, by=s.party("asker", s.worker), now=s.now)
+    job = whole_street.enqueue_pairing_job(path=s.world.gh.path, by=s.party("asker", s.worker), now=s.now)
     Job.objects.update(state=State.FAILED)
     s.do(asking.retry_failed_job, job, by=s.steward)

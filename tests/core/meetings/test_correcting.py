@@ -7,9 +7,9 @@ from uuid import uuid4
 import pytest
 
 from mulin.apps.deliberation import actions as room
-from mulin.apps.deliberation.queries.room import room_of
-from mulin.apps.deliberation.queries.sitters import named, sitters
-from mulin.apps.deliberation.rules.counting import questioned
+from mulin.apps.deliberation.queries.room import load_room_state
+from mulin.apps.deliberation.queries.sitters import get_attendee_by_name, list_room_attendees
+from mulin.apps.deliberation.rules.counting import find_vote_invalidity
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.meetings import actions, queries
@@ -47,19 +47,19 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
     hall.come(mover, seconder)
     hall.does("open_session", at(0))
     how = {"number": hall.number, "by": hall.town.secretary, "now": at(5)}
-    motion = room.move(item=1, text="装", mover=hall.seats[mover], **how).uuid
-    room.second(motion=motion, seat=hall.seats[seconder], **how)
+    motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **how).uuid
+    room.second_motion(motion=motion, seat=hall.seats[seconder], **how)
     room.close_debate(motion=motion, **how)
-    room.count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
+    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
     with pytest.raises(Refusal, match="议起来了"):
         hall.does("correct_item", at(6), order=1, title="别的")
     with pytest.raises(Refusal, match="有人来过"):
         hall.does("strike_sign_in", at(6), seat=hall.seats[mover])
     hall.does("strike_sign_in", at(6), seat=act)
     state = queries.load_meeting_state(hall.row)
-    assert questioned(state, room_of(hall.row).motions[str(motion)])
-    people = sitters(hall.row, state, hall.town.secretary, at(6))
-    assert ([one.n for one in people], named(people, "3").name) == ([2, 3], seconder.name)
+    assert find_vote_invalidity(state, load_room_state(hall.row).motions[str(motion)])
+    people = list_room_attendees(hall.row, state, hall.town.secretary, at(6))
+    assert ([one.n for one in people], get_attendee_by_name(people, "3").name) == ([2, 3], seconder.name)
     with pytest.raises(Refusal, match="已经去掉"):
         hall.does("sign_in", at(7), person=never, act=act)
     assert not list(checks.run_integrity_checks())
@@ -69,7 +69,9 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
 def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> None:
     world = build()
     how, said = {"by": world.clerk, "now": later(minutes=1)}, Speaker(person=world.wang)
-    slip = intake.record(words="灯坏了", channel="counter", place=world.door, speaker=said, by=world.worker, now=NOON)
+    slip = intake.record_voice(
+        words="灯坏了", channel="counter", place=world.door, speaker=said, by=world.worker, now=NOON
+    )
     hers = slip.voice.thread.number
     matters.open_matter(number=hers, title="灯坏了", description="楼道", category="other", klass="ordinary", **how)
     number = actions.create_meeting(kind="talk", title="说说", place=world.gh, by=world.clerk, now=NOON).thread.number

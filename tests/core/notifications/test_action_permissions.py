@@ -14,10 +14,10 @@ from tests.actions.scene import Scene, who_may
 
 EDITOR_OR_HERSELF = "people.edit or herself"
 UNCHECKED = {
-    actions.close_pending_notifications: Step(emergency.look_at),
-    appointments.announce_date_changes: Step(visits.plan, through=notices),
-    personal.mark_told_by_worker: Step(follow_ups.finish, through=notices),
-    personal.queue_personal_notes: Step(visits.plan, through=notices),
+    actions.close_pending_notifications: Step(emergency.review_emergency_access),
+    appointments.announce_date_changes: Step(visits.plan_visit, through=notices),
+    personal.mark_told_by_worker: Step(follow_ups.record_follow_up_result, through=notices),
+    personal.queue_personal_notes: Step(visits.plan_visit, through=notices),
 }
 
 

@@ -42,10 +42,14 @@ def outbox(settings: Any, tmp_path: Path) -> Path:
 
 def said(world: World, speaker: Speaker, now: datetime = NOON) -> str:
     """A voice that became a matter which the property unit promised to settle."""
-    slip = intake.record(by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker)
+    slip = intake.record_voice(
+        by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker
+    )
     number = slip.voice.thread.number
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **FACTS)
-    answering.promise(number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now)
+    answering.make_commitment(
+        number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
+    )
     return number
 
 
@@ -61,7 +65,7 @@ def work(now: datetime) -> None:
 
 def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
-    answering.report(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
+    answering.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
     assert list(Notification.objects.order_by("pk").values_list("text", flat=True)) == [
         "“楼道灯”：立为事项。",
         "“楼道灯”：承诺 3月4日 前办好。换灯。",
@@ -112,7 +116,7 @@ def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> N
 def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
     for words in ("还是不亮", "又不亮了"):
-        again = intake.record(
+        again = intake.record_voice(
             by=world.worker,
             now=NOON,
             words=words,
@@ -120,9 +124,9 @@ def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> Non
             place=world.door,
             speaker=Speaker(person=world.wang),
         )
-        joining.link(voice=again.voice.thread.number, matter=number, by=world.worker, now=NOON)
+        joining.link_voice_to_matter(voice=again.voice.thread.number, matter=number, by=world.worker, now=NOON)
     before = Notification.objects.count()
-    answering.report(number=number, text="明天来装", by=world.unit, now=NOON)
+    answering.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
     assert Notification.objects.count() == before + 1
 
 
@@ -133,7 +137,7 @@ def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world
         person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
     )
     record_departure(person=world.wang, by=world.worker, now=NOON)
-    answering.report(number=number, text="明天来装", by=world.unit, now=NOON)
+    answering.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
     work(at(13))
     assert not outbox.exists()
     assert [

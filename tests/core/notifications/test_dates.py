@@ -10,8 +10,8 @@ import pytest
 
 from mulin.apps.care.actions import outcomes, visits
 from mulin.apps.culture.actions import dates, places, planning, signing
-from mulin.apps.culture.actions.dates import When
-from mulin.apps.culture.actions.planning import Words
+from mulin.apps.culture.actions.dates import OccasionPlan
+from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.mediation import actions as mediation
 from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
@@ -41,21 +41,23 @@ class Course:
 
     def __init__(self, world: World, *days: int, **more: Any) -> None:
         self.world, self.now = world, at(12)
-        when = [When(at(15, day=day), at(16, day=day), spot="东门") for day in days]
-        facts = {"kind": "course", "place": world.gh, "words": Words("剪纸"), "when": when, **more}
-        self.number = planning.announce(by=SYSTEM, now=self.now, **facts).number
-        self.code = signing.sign_up(party=[world.wang], **self.how())
+        when = [OccasionPlan(at(15, day=day), at(16, day=day), spot="东门") for day in days]
+        facts = {"kind": "course", "place": world.gh, "words": ActivityDescription("剪纸"), "when": when, **more}
+        self.number = planning.announce_activity(by=SYSTEM, now=self.now, **facts).number
+        self.code = signing.sign_up_party(party=[world.wang], **self.how())
 
     def how(self) -> dict[str, Any]:
         self.now += timedelta(minutes=1)
         return {"number": self.number, "by": self.world.worker, "now": self.now}
 
     def move(self, starts: int, ends: int, spot: str = "东门", order: int = 1, day: int = 10) -> None:
-        dates.move(order=order, to=When(at(starts, day=day), at(ends, day=day), spot=spot), why="有事", **self.how())
+        dates.move_occasion(
+            order=order, to=OccasionPlan(at(starts, day=day), at(ends, day=day), spot=spot), why="有事", **self.how()
+        )
 
     def cancel(self, *orders: int) -> None:
         for order in orders:
-            dates.cancel(order=order, why="停电", **self.how())
+            dates.cancel_occasion(order=order, why="停电", **self.how())
 
     def hear(self) -> str:
         """What a worker reads out now; she ticks it off."""
@@ -99,14 +101,14 @@ def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
 def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None:
     course = Course(world, 10, 11, 12)
     course.move(9, 10, order=2, day=11)
-    dates.change_day(day=None, why="停电", **course.how())
+    dates.move_or_cancel_day(day=None, why="停电", **course.how())
     course.move(15, 16)
     assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场不办了，请不要跑空。停电。"
 
 
 def test_a_whole_series_is_named_by_its_first_date(world: World) -> None:
     course = Course(world, 10, 11, 12, 13)
-    dates.change_day(day=None, why="停办", **course.how())
+    dates.move_or_cancel_day(day=None, why="停办", **course.how())
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点起的4场都不办了，请不要跑空。停办。"
 
 
@@ -120,9 +122,9 @@ def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -
 
 
 def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: World) -> None:
-    course = Course(world, 10, seats=planning.Seats(places=3, closes_at=at(17, day=3)))
+    course = Course(world, 10, seats=planning.PlaceSettings(places=3, closes_at=at(17, day=3)))
     course.now = at(18, day=3)
-    places.advance(now=course.now)
+    places.advance_due_lotteries(now=course.now)
     course.move(9, 10, "西门")
     assert course.hear().startswith(f"“剪纸”：报名的都有名额，不用抽签。请{MARCH_10}上午9点到西门。")
 
@@ -130,7 +132,7 @@ def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: Wo
 def test_who_has_left_the_course_is_not_rung(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
-    signing.give_back(code=course.code, **course.how())
+    signing.cancel_sign_up(code=course.code, **course.how())
     assert "改在" not in course.hear()
 
 
@@ -198,10 +200,12 @@ def test_nobody_is_called_to_a_room_that_is_closed(world: World) -> None:
 
 def test_the_parties_hear_of_a_public_sitting(world: World) -> None:
     how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
-    case = mediation.open_case(place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="吴调解", **how)
+    case = mediation.open_mediation_case(
+        place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="吴调解", **how
+    )
     for party in (1, 2):
-        mediation.answer(number=case.thread.number, party=party, answer="public", **how)
-    mediation.sit_in_public(number=case.thread.number, **how)
+        mediation.record_party_consent(number=case.thread.number, party=party, answer="public", **how)
+    mediation.open_public_mediation_meeting(number=case.thread.number, **how)
     case.refresh_from_db()
     for day in (9, 10):
         meetings.call_meeting(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **how)
@@ -212,7 +216,7 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
     town.needs(world.wang, world.worker)
     town.helps(world.li, world.worker)
     (pair,) = town.paired(world)
-    visits.plan(pair=pair, starts_at=at(9, day=10), minutes=60, service="company", by=world.worker, now=at(12))
+    visits.plan_visit(pair=pair, starts_at=at(9, day=10), minutes=60, service="company", by=world.worker, now=at(12))
     assert "3月10日 09:00 去王桂芳家" in ring(world, at(12), world.li)
     outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
     outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))

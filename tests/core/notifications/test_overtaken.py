@@ -28,7 +28,7 @@ def world(db):
 def test_nobody_is_asked_to_assess_a_case_that_is_closed(world):
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
     assert waiting_for(world.wang, later(days=5))[-1] == "“楼道灯”：办完了，请反映人评一评。换了。"
-    assert judging.close_windows(now=later(days=25)) == 1
+    assert judging.close_evaluation_windows(now=later(days=25)) == 1
     assert waiting_for(world.wang, later(days=25))[-2] == "“楼道灯”：办完了。换了。"
     assert Notification.objects.get(text__contains="换了").short["news"] == "办完了"
 
@@ -45,16 +45,16 @@ def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypa
 def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelled(world):
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
     assert "您被提名为候选人" in waiting_for(world.li, poll.now)[0]
-    opening.cancel(reason="社区合并", **poll.how | {"by": SYSTEM})
+    opening.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
     assert ["取消了" in text for text in waiting_for(world.li, poll.now)] == [True]
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
-    monkeypatch.setattr(helping, "without_rules", lambda _at: "")
+    monkeypatch.setattr(helping, "describe_missing_rules", lambda _at: "")
     how = {"by": world.worker, "now": NOON}
-    offering.offer(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
-    row = offering.want(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
+    offering.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
+    row = offering.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
     assert "社区会来约时间" in waiting_for(world.li, NOON)[0]
-    said = helping.Plan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    helping.plan(said=said, row=row, place_path=world.gh.path, **how)
+    said = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
+    helping.plan_help(said=said, row=row, place_path=world.gh.path, **how)
     assert [text[:3] for text in waiting_for(world.li, NOON)] == ["约好了"]

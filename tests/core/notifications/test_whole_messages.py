@@ -53,7 +53,7 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
 ) -> None:
     settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "character_string1:number,thing2:news,time3:time"
     number = news(world, Channel.WECHAT)
-    answering.report(number=number, text=LIFT, by=world.unit, now=at(11))
+    answering.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
     work(at(11))
     assert values(provider.sent[-1])["thing2"] == "楼道灯：报告进展，另有说明"
     assert [line.words for line in lines(world, at(11))] == [f"“楼道灯”：报告进展。{LIFT}。"]
@@ -61,7 +61,7 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
     page = client.get(path)
     assert LIFT in page.text
     assert len(lines(world, at(11))) == 1
-    answering.report(number=number, text="改到下午", by=world.unit, now=at(12))
+    answering.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
     work(at(12))  # it fits, but the worker must not say the older news last
     assert [len(line.texts) for line in lines(world, at(12))] == [2]
     assert client.post(path, {"said": page.context["said"]}).status_code == 302
@@ -144,7 +144,7 @@ def test_nothing_of_a_mediation_goes_by_sms(
     settings.MULIN_SMS = back_end
     choose(world, Channel.SMS)
     parties = {"first": world.wang, "second": "老周", "mediator": "吴调解"}
-    case = mediation.open_case(place=world.gh, text="漏水", by=world.clerk, now=at(10), **parties)
+    case = mediation.open_mediation_case(place=world.gh, text="漏水", by=world.clerk, now=at(10), **parties)
     work(at(10))
     sent = str([values(one) for one in provider.sent]) + capfd.readouterr().err
     assert "社区会联系您" in sent

@@ -18,10 +18,10 @@ from tests.actions.scene import Scene, who_may
 
 RULES = "rules.set anywhere"
 UNCHECKED = {
-    attachments.delete_attachment: Step(errands.drop_picture),
-    money.record_money_lines: Step(books.record),
-    money.record_money_for_threads: Step(contracts.pay_all),
-    money.reverse_money_line: Step(books.counter),
+    attachments.delete_attachment: Step(errands.remove_facility_photo),
+    money.record_money_lines: Step(books.record_income_and_spending),
+    money.record_money_for_threads: Step(contracts.record_rent_payments),
+    money.reverse_money_line: Step(books.reverse_money_line),
     sealed.redact_sealed_texts: Step(grant_erasure_request, through=personal_data),
 }
 

@@ -27,8 +27,8 @@ def world() -> World:
 
 def answered(world: World, words: str) -> str:
     """A voice that was answered on the first day."""
-    voice = intake.record(by=world.worker, now=NOON, words=words, channel="counter", place=world.door).voice
-    intake.answer(number=voice.thread.number, text="换好了", by=world.worker, now=NOON)
+    voice = intake.record_voice(by=world.worker, now=NOON, words=words, channel="counter", place=world.door).voice
+    intake.answer_voice_directly(number=voice.thread.number, text="换好了", by=world.worker, now=NOON)
     return voice.thread.number
 
 

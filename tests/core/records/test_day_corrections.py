@@ -20,7 +20,7 @@ from mulin.apps.privacy.rules import QUESTIONS
 from mulin.apps.reporting import actions as reporting
 from mulin.apps.reporting import models as reporting_models
 from mulin.apps.sharing.actions import cataloguing, lending, setup
-from mulin.apps.sharing.actions.cataloguing import Facts
+from mulin.apps.sharing.actions.cataloguing import ItemDetails
 from mulin.apps.timebank.actions import correcting
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions import petitions
@@ -65,13 +65,15 @@ def kept(row: Model) -> list[tuple[str, str]]:
 
 def signed_case(world: World) -> Any:
     how: dict[str, Any] = {"by": world.worker, "now": later(days=5)}
-    case = mediation.open_case(place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="老周", **how)
+    case = mediation.open_mediation_case(
+        place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="老周", **how
+    )
     how["number"] = case.thread.number
     for party in (1, 2):
-        mediation.answer(party=party, answer="private", **how)
-    mediation.note_session(on=date(2026, 3, 3), text="各让一步", **how)
-    mediation.draft(text="修水管", perform_by=date(2026, 4, 1), **how)
-    mediation.sign(draft=1, parties=[1, 2], mediator=True, stamped=True, on=date(2026, 3, 5), **how)
+        mediation.record_party_consent(party=party, answer="private", **how)
+    mediation.record_mediation_session(on=date(2026, 3, 3), text="各让一步", **how)
+    mediation.draft_mediation_agreement(text="修水管", perform_by=date(2026, 4, 1), **how)
+    mediation.record_agreement_signing(draft=1, parties=[1, 2], mediator=True, stamped=True, on=date(2026, 3, 5), **how)
     return case
 
 
@@ -79,7 +81,10 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
     case = signed_case(world)
     for day, court_by in ((date(2026, 3, 4), date(2026, 4, 3)), (date(2026, 3, 6), date(2026, 4, 5))):
         correct(case, world.worker, agreement_signed_0=day)
-        assert (case.due_on, mediation_rules.fold(load_thread_entries(case.thread)).court_by) == (day, court_by)
+        assert (case.due_on, mediation_rules.compute_mediation_state(load_thread_entries(case.thread)).court_by) == (
+            day,
+            court_by,
+        )
     correct(case, world.worker, session_noted_0=date(2026, 3, 1))
     assert case.notes.get(kind="session").on == date(2026, 3, 1)
     assert kept(case) == [("2026-03-05", "2026-03-04"), ("2026-03-04", "2026-03-06"), ("2026-03-03", "2026-03-01")]
@@ -131,31 +136,31 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     voice = Voice.objects.get(thread__number=number)
     correct(voice, world.worker, heard_0=later(days=-2))
     assert voice.heard_at == later(days=-2)
-    row = petitions.receive(number=number, by=world.worker, now=NOON)
+    row = petitions.receive_petition(number=number, by=world.worker, now=NOON)
     with pytest.raises(Http404):
         correct(voice, world.worker, heard_0=NOON)
     correct(row, world.clerk, heard_0=later(days=-1))
     assert row.due_on == date(2026, 3, 16)
     how: dict[str, Any] = {"number": number, "by": world.clerk}
-    petitions.issue(verb=petition.ACCEPTED, now=NOON, **how)
-    petitions.serve(on=TODAY, way="hand", now=NOON, **how)
-    petitions.issue(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **how)
-    petitions.serve(on=date(2026, 3, 3), way="hand", now=later(days=5), **how)
+    petitions.issue_petition_letter(verb=petition.ACCEPTED, now=NOON, **how)
+    petitions.record_letter_served(on=TODAY, way="hand", now=NOON, **how)
+    petitions.issue_petition_letter(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **how)
+    petitions.record_letter_served(on=date(2026, 3, 3), way="hand", now=later(days=5), **how)
     correct(row, world.clerk, petition_served_1=date(2026, 3, 6))
-    assert petition.fold(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
+    assert petition.fold_petition_entries(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> None:
     how: dict[str, Any] = {"by": world.worker, "now": later(days=7)}
-    station = setup.open_station(facility=room("图书室", None), group=world.committee, by=SYSTEM, now=NOON)
-    copy = cataloguing.add(facts=Facts("三国演义"), station=station, by=SYSTEM, now=NOON)
-    loan = lending.lend(copy=copy, person=world.wang, station=station, **how).loan
+    station = setup.open_lending_station(facility=room("图书室", None), group=world.committee, by=SYSTEM, now=NOON)
+    copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, by=SYSTEM, now=NOON)
+    loan = lending.lend_copy(copy=copy, person=world.wang, station=station, **how).loan
     due = loan.due_on
     correct(loan, world.worker, out_at=NOON)
     assert loan.due_on == due - 7 * DAY
-    lending.take_back(copy=copy, station=station, **how)
-    second = lending.lend(copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)).loan
+    lending.return_copy(copy=copy, station=station, **how)
+    second = lending.lend_copy(copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)).loan
     with pytest.raises(Refusal, match="借给了别人"):
         correct(second, world.worker, out_at=later(days=5))
     correct(loan, world.worker, closed_at=later(days=4))
@@ -168,7 +173,7 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
     town.helps(town.person(world, "周大姐"), world.worker)
     (pair,) = town.paired(world)
     visit = town.visited(pair, world.worker, days=3)
-    visits.confirm(visit=visit, happened=True, by=world.callback, now=later(days=4))
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=4))
     pair.refresh_from_db()
     due = pair.next_due
 
@@ -179,9 +184,9 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
     correct(visit, world.worker, began_at=later(days=2), ended_at=later(days=2, hours=2))
     hours = Help.objects.get()
     assert (visit.state, hours.state, times(pair, "next_due")) == ("ended", "dropped", [due - DAY])
-    visits.confirm(visit=visit, happened=True, by=world.callback, now=later(days=10))
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=10))
     assert times(hours, "began", "ended") == [later(days=2), later(days=2, hours=2)]
-    correcting.correct(
+    correcting.correct_help_times(
         row=hours, began=later(days=3), ended=later(days=3, hours=1), by=world.colleague, now=later(days=10)
     )
     assert times(visit, "began_at", "ended_at") == [later(days=3), later(days=3, hours=1)]
@@ -200,12 +205,14 @@ def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World
 
 
 def test_the_days_on_which_an_authority_was_told(world: World) -> None:
-    noticed = {"kind": reporting_models.Kind.VIOLENCE, "place": world.gh, "text": "有伤", "name": "王桂芳"}
-    report = reporting.note(**noticed, by=world.worker, now=NOON)
-    reporting.reported(uuid=report.uuid, authority="police", at=NOON, text="报警了", by=world.worker, now=NOON)
+    noticed = {"kind": reporting_models.ReportKind.VIOLENCE, "place": world.gh, "text": "有伤", "name": "王桂芳"}
+    report = reporting.create_mandatory_report(**noticed, by=world.worker, now=NOON)
+    reporting.record_report_made(
+        uuid=report.uuid, authority="police", at=NOON, text="报警了", by=world.worker, now=NOON
+    )
     correct(report, world.worker, reported_at=later(hours=-2))
     assert report.reported_at == later(hours=-2)
-    audit = privacy.fill(
+    audit = privacy.create_compliance_sheet(
         kind="audit",
         subject="审计",
         year=2026,

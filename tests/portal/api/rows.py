@@ -18,7 +18,7 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
     """A matter from a resident's words, promised by a unit."""
     now = timezone.now()
     speaker = Speaker(person=world.wang)
-    said = intake.record(
+    said = intake.record_voice(
         by=world.worker, now=now, words=f"{WORDS} {title}", channel="counter", place=world.door, speaker=speaker
     )
     number = said.voice.thread.number
@@ -32,7 +32,9 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
         by=world.worker,
         now=now,
     )
-    answering.promise(number=number, what="修好", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now)
+    answering.make_commitment(
+        number=number, what="修好", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
+    )
     return number
 
 
@@ -43,5 +45,5 @@ def make(world: World) -> list[str]:
         matter(world, '路灯，"一排"不亮'),
         matter(world, "河边的树", category="green"),
     ]
-    intake.record(by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door)
+    intake.record_voice(by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door)
     return numbers

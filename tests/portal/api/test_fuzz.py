@@ -17,7 +17,7 @@ from hypothesis import HealthCheck, Phase, settings
 from schemathesis import Case
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.categories import USUAL
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.apps.voice.views.open311 import endpoints
 from mulin.portal.api import declaring
 from mulin.project.wsgi import application
@@ -25,7 +25,7 @@ from tests.apps.voice.open311.conftest import outlined
 from tests.portal.api.rows import make
 
 # the document names the categories of the day; it is read before there is a database to ask
-cache.set(categories.KEY, {usual.code: categories.Known(*usual, now=True) for usual in USUAL})
+cache.set(categories.KEY, {usual.code: categories.CategoryInfo(*usual, now=True) for usual in DEFAULT_CATEGORIES})
 schema = schemathesis.openapi.from_wsgi("/api/openapi.json", application)
 
 

@@ -97,7 +97,7 @@ def test_one_matter_with_its_timeline(world: World) -> None:
 
 def test_a_merged_matter_says_where_it_went(world: World) -> None:
     first, second, _tree = make(world)
-    joining.merge(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
+    joining.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
     assert got(f"matters/{second}")["merged_into"] == first
     assert second not in [one["number"] for one in got("matters")["items"]]
 

@@ -145,7 +145,7 @@ def test_a_role_that_owns_the_tables(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.django_db
 def test_a_clock_behind_the_last_entry() -> None:
     place = world.build().gh
-    intake.record(by=SYSTEM, now=NOW + timedelta(minutes=6), words="话", channel="counter", place=place)
+    intake.record_voice(by=SYSTEM, now=NOW + timedelta(minutes=6), words="话", channel="counter", place=place)
     assert codes() == {"clock": UNSAFE}
     assert {one.code for one in command.findings(NOW + timedelta(minutes=2))} == set()
 

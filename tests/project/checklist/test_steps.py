@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions.routes import add_route
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.queries.routes import suggestions
+from mulin.apps.voice.queries.routes import suggest_units
 from mulin.core.access import pending
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -50,7 +50,9 @@ def list_ticks(client):
 
 
 def suggest(path, category):
-    return suggestions(path, [category], units=list_units_for_place(path), day=timezone.localdate())[category].unit.name
+    return suggest_units(path, [category], units=list_units_for_place(path), day=timezone.localdate())[
+        category
+    ].unit.name
 
 
 def test_a_backup_from_before_the_residents_ticks_nothing(admin):

@@ -6,7 +6,7 @@ from datetime import date
 
 from mulin.apps.press.models import Article, Photo, State
 from mulin.apps.press.rules import notation
-from mulin.apps.press.rules.blocks import Count, Heading, Picture, Points, Quote
+from mulin.apps.press.rules.blocks import Heading, LiveFigure, Picture, Points, Quote
 from mulin.core.records import figures
 from mulin.project.demo import articles, build, stories
 from mulin.project.demo.layout import COMMUNITIES
@@ -15,17 +15,19 @@ NAMED = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | {"百果街道
 
 
 def test_every_article_reads_as_it_is_meant() -> None:
-    known = notation.Known({str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/")
+    known = notation.MarkupVocabulary(
+        {str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/"
+    )
     told = {story.key for story in stories.load()}
     used = set()
     for raw in articles.load():
-        blocks = notation.read(articles.FILL.sub("2026-01-01 到 2026-01-30", raw["text"]), known)
+        blocks = notation.parse_article_markup(articles.FILL.sub("2026-01-01 到 2026-01-30", raw["text"]), known)
         used |= {type(block) for block in blocks}
         shown = [block.photo for block in blocks if isinstance(block, Picture)]
         assert sorted(shown) == list(range(1, len(raw.get("photos", ())) + 1)), raw["title"]
         assert {found[1][1:] for found in articles.FILL.finditer(raw["text"]) if found[1][0] == "#"} <= told
         assert len(raw["title"]) <= 24, raw["title"]
-    assert {Heading, Quote, Points, Picture, Count} <= used
+    assert {Heading, Quote, Points, Picture, LiveFigure} <= used
 
 
 def test_a_notice_leaves_a_night_and_names_the_right_day() -> None:

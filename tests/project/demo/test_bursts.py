@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from mulin.apps.reports.actions.topics import grouped
+from mulin.apps.reports.actions.topics import cluster_recent_voices
 from mulin.apps.reports.models import Brief
 from mulin.apps.voice.models import Matter
 from mulin.core.records.days import start_of_day
@@ -12,7 +12,7 @@ MOST_ACTIONS = 60
 
 
 def test_the_office_finds_the_hot_topics_that_were_told(demo: build.Built) -> None:
-    groups, voices, _called = grouped(start_of_day(demo.today) + year.MORNING)
+    groups, voices, _called = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
     found = [{voices[at].pk for at in group.members} for group in groups[:3]]
     told = [
         {link.voice_id for link in Matter.objects.get(title=story.title).links.all()}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryThing, DiaryVoice, Way
-from mulin.apps.diary.queries.entries import list_open, load_due
+from mulin.apps.diary.queries.entries import load_due_diary_items, select_open_diary_items
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.gate import Viewer
 from mulin.project.demo import build
@@ -43,6 +43,6 @@ def test_something_is_late_and_something_due(demo: build.Built) -> None:
     late = [
         one.late
         for author in set(DiaryEntry.objects.values_list("author", flat=True))
-        for one in load_due(list_open(Viewer(ref=author, name="")), today=demo.today)
+        for one in load_due_diary_items(select_open_diary_items(Viewer(ref=author, name="")), today=demo.today)
     ]
     assert set(late) == {True, False}

@@ -35,7 +35,7 @@ def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.
 
 def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.Built) -> None:
     resolution = Resolution.objects.get(matters__number=number_of("estate-parking"))
-    meeting, said = room.fold(load_thread_entries(resolution.meeting.thread))
+    meeting, said = room.compute_meeting_and_room(load_thread_entries(resolution.meeting.thread))
     (broken,) = meeting.broken
     assert (broken.entitled, broken.present, meeting.sitting) == (21, 13, 2)
     (motion,) = said.motions.values()

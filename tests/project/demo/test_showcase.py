@@ -13,7 +13,7 @@ from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.apps.culture.models import Activity
 from mulin.apps.press.models import Issue
-from mulin.apps.reports.queries.overview import count_overview
+from mulin.apps.reports.queries.overview import compute_overview
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Grant, Viewer
 from mulin.core.jobs.models import Job
@@ -29,7 +29,7 @@ LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
 @pytest.mark.parametrize("place", ["", "BG/GH/"])
 def test_every_whole_month_of_the_trend_has_matters(demo: build.Built, place: str) -> None:
     office = Viewer(grants=(Grant("office.see", "BG/"),))
-    found = count_overview(office, place=place, span=12, now=timezone.now())
+    found = compute_overview(office, place=place, span=12, now=timezone.now())
     assert min(found.list_monthly_counts("opened")[:-1]) >= (1 if place else 8)
     assert found.get_solved_rate().enough
     assert found.buildings

@@ -10,9 +10,9 @@ from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.apps.care.models import FollowUp, Helper, Pair, Visit
-from mulin.apps.care.queries.due import overdue
+from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.apps.election.models import Election, Pledge
-from mulin.apps.election.queries.file import of
+from mulin.apps.election.queries.file import load_election_file
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import Outcome, Phase
@@ -49,7 +49,7 @@ def test_one_election_is_over_and_one_is_today(demo: build.Built) -> None:
     over, coming = Election.objects.order_by("starts_at")
     assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
     assert (coming.phase, to_local_date(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
-    assert of(coming).headcount == (41, 38)
+    assert load_election_file(coming).headcount == (41, 38)
 
 
 def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.Built) -> None:
@@ -57,7 +57,7 @@ def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.
     assert Pair.objects.filter(state=Pair.State.ACTIVE).count() >= 1095  # a helper may have left this week
     assert Visit.objects.filter(state=Visit.State.CONFIRMED).datetimes("ended_at", "month").count() >= 11
     assert Help.objects.filter(state=Help.State.CREDITED).values("home_path").distinct().count() == 15
-    assert 3 <= overdue(Pair.objects.all(), demo.today).count() <= 20
+    assert 3 <= filter_overdue_pairs(Pair.objects.all(), demo.today).count() <= 20
     assert FollowUp.objects.filter(kind=FollowUp.Kind.NOT_MET, done_at=None).exists()
 
 

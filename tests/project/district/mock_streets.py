@@ -15,7 +15,7 @@ from urllib.parse import parse_qs, urlsplit
 from django.utils import timezone
 
 from mulin.apps.reports.queries.overview import Period
-from mulin.apps.voice.rules.month import Month, read
+from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.core.gate import SYSTEM
 from mulin.project.district import actions, reading
 from mulin.project.district.models import Street
@@ -54,7 +54,7 @@ class MockStreet:
                 "entry_hash": dict(enumerate(self.entries, 1)).get(int(query["entry"])),
             }
         if name == "figures":
-            months = [one.text for one in Period.ending_now(Month(read(query["last"])).start, 12).months]
+            months = [one.text for one in Period.ending_now(Month(parse_month(query["last"])).start, 12).months]
             return {
                 "months": months,
                 "least": 10,

@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.press.models import Method
-from mulin.apps.reports.queries.overview import TOTAL, count_overview
+from mulin.apps.reports.queries.overview import TOTAL, compute_overview
 from mulin.apps.voice.actions import answering, judging
 from mulin.apps.voice.models import Commitment
 from mulin.core import measuring
@@ -53,15 +53,19 @@ def test_only_a_district_key_in_force_opens_it_and_its_use_is_shown(world, offic
 def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words(world):
     numbers, now = make(world), timezone.now()
     promise, photos = Commitment.objects.get(matter__thread__number=numbers[0]), [answering.Photo(photo())]
-    answering.deliver(number=numbers[0], commitment=promise.uuid, text="换了", photos=photos, by=world.unit, now=now)
+    answering.deliver_commitment(
+        number=numbers[0], commitment=promise.uuid, text="换了", photos=photos, by=world.unit, now=now
+    )
     speaker = Viewer(slips=frozenset(numbers))
-    judging.judge(voice=numbers[0], heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now, key="j")
+    judging.record_evaluation(
+        voice=numbers[0], heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now, key="j"
+    )
     Thread.objects.filter(number=numbers[2]).update(public=False)
     district = issue(world)[1]
     with time_machine.travel(now + timedelta(days=31)):
         measuring.store_monthly_indicators(now=timezone.now())
         answers = {part: district.get(f"{shapes.ROOT}/{part}") for part in PARTS}
-        own = count_overview(world.clerk, span=12, now=timezone.now())
+        own = compute_overview(world.clerk, span=12, now=timezone.now())
     figures = validation.read_figures(answers["figures"].json(), [month.text for month in own.year.months])
     monthly, standing = ("opened", "delivered", "judged", "solved"), ("running", "late")
     sent = [sum(row[name] for row in figures["monthly"]) for name in (*monthly, "due", "on_time")]

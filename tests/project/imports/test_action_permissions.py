@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 from mulin.apps.collective.actions.books import open_books
-from mulin.apps.sharing.actions.setup import open_station
+from mulin.apps.sharing.actions.setup import open_lending_station
 from mulin.project import messages
 from mulin.project.imports import history, lists, undoing, workbooks
 from mulin.project.imports.models import Import
@@ -59,7 +59,7 @@ def wrote(plan: Any) -> bool:
 def test_bringing_in_each_kind_of_list(s: Scene) -> None:
     assert LISTS.keys() == lists.KINDS.keys(), "give the new kind of list a line"
     open_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
-    open_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
+    open_lending_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (line, text) in LISTS.items():
         how = {"allowed": "" if kind == "people" else line, "by": s.steward if kind == "logins" else s.secretary}
         s.do(lists.bring_in, *arguments(s, kind, text), community=s.world.gh, succeeded=wrote, **how)

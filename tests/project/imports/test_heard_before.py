@@ -110,7 +110,7 @@ def test_what_an_earlier_version_brought_in_is_known(world: World, own: str) -> 
     heard = datetime(2025, 11, 3, 9, 5, 7, tzinfo=ZONE)
     said = "\u200b灯不亮"  # which that version kept
     by_words = hashlib.sha256(f"王女士\n{said}".encode()).hexdigest()[:24]
-    intake.record(
+    intake.record_voice(
         by=SYSTEM, now=NOON, words=said, channel="import", place=world.street, speaker=Speaker(name="王女士"),
         heard_at=heard, with_slip=False, source_key=f"message:{own or by_words}",
     )  # fmt: skip
@@ -124,7 +124,7 @@ def test_what_an_earlier_version_brought_in_is_known(world: World, own: str) -> 
 def test_what_was_undone_comes_in_again(world: World) -> None:
     text = HOTLINE + "2025110011,王女士,2025/11/3 9:05,灯不亮\n"
     bring(text, world.gh)
-    mistaken.entered_by_mistake(number=Voice.objects.get().thread.number, by=SYSTEM, now=NOON)
+    mistaken.void_mistaken_voice(number=Voice.objects.get().thread.number, by=SYSTEM, now=NOON)
     assert counts(bring(text, world.gh)) == (1, 0, 0)
 
 
@@ -132,7 +132,7 @@ def test_words_that_were_forgotten_do_not_come_back(world: World) -> None:
     text = "时间,反映人,内容\n2025/11/3 9:05,王女士,灯不亮\n"
     bring(text, world.gh)
     voice = Voice.objects.get()
-    intake.withdraw(number=voice.thread.number, by=world.worker, now=NOON + timedelta(days=1), forget=True)
+    intake.withdraw_voice(number=voice.thread.number, by=world.worker, now=NOON + timedelta(days=1), forget=True)
     assert counts(bring(text, world.gh)) == (0, 1, 0)
 
 

@@ -82,7 +82,7 @@ def town() -> Street:
     Facility.objects.create(need="market", name="菜场", hours="Mo-Sa 08:00-18:00; PH off", phone="0571-1", **facts)
     for minutes, words in enumerate(("路灯不亮", "=楼道里的灯\n也不亮", "-3 楼漏水"), start=3):
         heard = NOW - timedelta(minutes=minutes)
-        intake.record(by=SYSTEM, now=NOW, words=words, channel="phone", place=made.door, heard_at=heard)
+        intake.record_voice(by=SYSTEM, now=NOW, words=words, channel="phone", place=made.door, heard_at=heard)
     assert bring("helpers", HELPERS.encode()).new == 1
     assert bring("homes", HOMES.encode()).new == 1
     return made

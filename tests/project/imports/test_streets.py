@@ -52,7 +52,9 @@ def test_a_fresh_installation_walks_at_once(file: Path) -> None:
     ground = walking.load_walking_map(timezone.now())
     assert ground
     assert ground.credit == "© OpenStreetMap contributors"
-    near = {one.need.code: one for one in circle.nearest(circle.answer(ground, "adult"), 0)}
+    near = {
+        one.need.code: one for one in circle.list_nearest_facilities(circle.compute_walking_times(ground, "adult"), 0)
+    }
     assert near["pharmacy"].facility == shop
     assert 4 <= near["pharmacy"].minutes <= 6, "four hundred metres"
     assert not list(checks.run_integrity_checks())

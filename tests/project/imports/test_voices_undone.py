@@ -50,7 +50,9 @@ def test_a_worker_undoes_the_wrong_file(world: World) -> None:
     bring(worker, HEAD + ROWS)
     numbers = set(Voice.objects.values_list("thread__number", flat=True))
     answered = Voice.objects.order_by("pk")[1]
-    intake.answer(number=answered.thread.number, text="换好了", by=world.worker, now=answered.recorded_at)
+    intake.answer_voice_directly(
+        number=answered.thread.number, text="换好了", by=world.worker, now=answered.recorded_at
+    )
     address = f"/desk/import/past/{Import.objects.get().uuid}/"
     page = worker.post(f"{address}undo/", follow=True).content.decode()
     assert f"{answered.thread.number} 已经处理过了（当场答复）" in page

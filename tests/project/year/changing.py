@@ -9,7 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from mulin.apps.culture.actions import dates, planning, signing
-from mulin.apps.culture.actions.dates import When
+from mulin.apps.culture.actions.dates import OccasionPlan
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.sharing.actions import lending, reserving, waiting
@@ -35,53 +35,55 @@ def _try(*steps: Callable[[], object]) -> None:
             step()
 
 
-def _some_time(street: Street, later: int, hours: int = 2) -> When:
+def _some_time(street: Street, later: int, hours: int = 2) -> OccasionPlan:
     starts = street.at(later, street.dice.choice((9, 13, 15, 18)))
     room = street.dice.choice(street.rooms) if street.chance(0.6) else None
-    return When(starts, starts + timedelta(hours=hours), room, "" if room else street.dice.choice(("东门", "西门")))
+    return OccasionPlan(
+        starts, starts + timedelta(hours=hours), room, "" if room else street.dice.choice(("东门", "西门"))
+    )
 
 
-def _change_a_date(street: Street, activity: Activity, first: dict[int, When]) -> None:
+def _change_a_date(street: Street, activity: Activity, first: dict[int, OccasionPlan]) -> None:
     rows = list(activity.occasions.filter(starts_at__gt=street.now).select_related("room").order_by("order"))
     if not rows:
         return
     row, do = street.dice.choice(rows), partial(street.do, number=activity.number)
-    now_is, day = When(row.starts_at, row.ends_at, row.room, row.spot), to_local_date(row.starts_at)
+    now_is, day = OccasionPlan(row.starts_at, row.ends_at, row.room, row.spot), to_local_date(row.starts_at)
     other = _some_time(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
     first.setdefault(row.order, now_is)
     taken = set(activity.occasions.filter(cancelled=False).exclude(pk=row.pk).values_list("starts_at", flat=True))
     moves = {
         "moved": other,
-        "shortened": When(row.starts_at, row.starts_at + timedelta(minutes=30), row.room, row.spot),
-        "another room": When(row.starts_at, row.ends_at, other.room, other.spot),
+        "shortened": OccasionPlan(row.starts_at, row.starts_at + timedelta(minutes=30), row.room, row.spot),
+        "another room": OccasionPlan(row.starts_at, row.ends_at, other.room, other.spot),
         "put back": first[row.order],
     }
     what = street.dice.choice([*moves, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
     if what in moves and moves[what].starts not in taken:
-        do(dates.move, order=row.order, to=moves[what], why=street.some_reason())
+        do(dates.move_occasion, order=row.order, to=moves[what], why=street.some_reason())
     elif what == "cancelled":
-        do(dates.cancel, order=row.order, why=street.some_reason())
+        do(dates.cancel_occasion, order=row.order, why=street.some_reason())
     elif what == "added" and other.starts not in {*taken, row.starts_at}:
-        do(dates.add, when=[other])
+        do(dates.add_occasions, when=[other])
     elif what == "rain":
-        do(dates.change_day, day=day, why="下雨")
+        do(dates.move_or_cancel_day, day=day, why="下雨")
     elif what == "given up" and street.chance(0.3):
-        do(dates.change_day, day=None, why="停办")
+        do(dates.move_or_cancel_day, day=None, why="停办")
 
 
 def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
     for person in people:
         with suppress(StuckError), street.shown_to(person, activity.title):
-            street.do(signing.sign_up, number=activity.number, party=[person])
+            street.do(signing.sign_up_party, number=activity.number, party=[person])
 
 
 def _give_back_and_accept(street: Street, activity: Activity) -> None:
     rows = SignUp.objects.filter(activity=activity).select_related("person").order_by("pk")
     if (placed := list(rows.filter(state="in"))) and street.chance(0.3):
-        _try(partial(street.do, signing.give_back, number=activity.number, code=street.dice.choice(placed).code))
+        _try(partial(street.do, signing.cancel_sign_up, number=activity.number, code=street.dice.choice(placed).code))
     for row in rows.filter(state="offered"):
         if activity.title in street.listener(row.person).answer_by and street.chance(0.3):
-            _try(partial(street.do, signing.accept, number=activity.number, code=row.code))
+            _try(partial(street.do, signing.accept_offered_place, number=activity.number, code=row.code))
 
 
 def activity(street: Street, kind: str) -> Story:
@@ -90,20 +92,22 @@ def activity(street: Street, kind: str) -> Story:
     begins = _some_time(street, 8)
     steps = [timedelta(days=7 * n) for n in range(5)] if kind == "course" else [timedelta(days=n) for n in range(3)]
     room = begins.room if kind == "course" else None
-    when = [When(begins.starts + one, begins.ends + one, room, "" if room else "广场") for one in steps]
-    plan = partial(do, planning.announce, place=street.world.gh)
+    when = [OccasionPlan(begins.starts + one, begins.ends + one, room, "" if room else "广场") for one in steps]
+    plan = partial(do, planning.announce_activity, place=street.world.gh)
     if kind == "course":
-        seats = planning.Seats(places=3, closes_at=street.at(2, 17))
-        made = plan(kind=kind, words=planning.Words(title), when=when, seats=seats)
+        seats = planning.PlaceSettings(places=3, closes_at=street.at(2, 17))
+        made = plan(kind=kind, words=planning.ActivityDescription(title), when=when, seats=seats)
         _sign_up(street, made, street.some_people(3))
     else:
         leader, *helpers = street.some_people(3)
         with street.shown_to(leader, title):
-            whole = plan(kind=kind, words=planning.Words(title), when=when, leader=leader)
-        stall = [When(one.starts, one.ends, spot="草坪") for one in when]
+            whole = plan(kind=kind, words=planning.ActivityDescription(title), when=when, leader=leader)
+        stall = [OccasionPlan(one.starts, one.ends, spot="草坪") for one in when]
         with street.shown_to(helpers[0], part := street.name("摊")):
-            made = plan(kind="stall", words=planning.Words(part), when=stall, parent=whole, leader=helpers[0])
-    first: dict[int, When] = {}
+            made = plan(
+                kind="stall", words=planning.ActivityDescription(part), when=stall, parent=whole, leader=helpers[0]
+            )
+    first: dict[int, OccasionPlan] = {}
     change = partial(_change_a_date, street, made, first)
     for day in range(steps[-1].days + 8):
         if day in {3, 4, 12} and kind == "course":
@@ -112,10 +116,10 @@ def activity(street: Street, kind: str) -> Story:
             _try(*[change] * street.dice.randint(1, 4))
             street.meanwhile.append(change)
         if kind == "course" and day == 5 and street.every(3, "course given up"):
-            _try(partial(do, dates.change_day, number=made.number, day=None, why="停办"))
+            _try(partial(do, dates.move_or_cancel_day, number=made.number, day=None, why="停办"))
         if kind == "festival" and day in {4, 7}:
             rain = {"day": to_local_date(when[day % 3].starts), "to": street.day(14) if day == 4 else None}
-            _try(partial(do, dates.change_day, number=whole.number, why="下雨", **rain))
+            _try(partial(do, dates.move_or_cancel_day, number=whole.number, why="下雨", **rain))
         _give_back_and_accept(street, made)
         yield 1
 
@@ -151,17 +155,17 @@ def booking(street: Street) -> Story:
     for later in (5, 8):
         first, weekly = street.day(later), (time(9), time(11), 5)
         wish = (
-            reserving.Wish(first, first, *weekly)
+            reserving.RequestedPeriod(first, first, *weekly)
             if copy.item.facility
-            else reserving.Wish(first, street.day(later + 1))
+            else reserving.RequestedPeriod(first, street.day(later + 1))
         )
-        rows = do(reserving.reserve, item=copy.item, person=person, wish=wish)
-        do(reserving.agree, loan=rows[0])
+        rows = do(reserving.reserve_item, item=copy.item, person=person, wish=wish)
+        do(reserving.approve_reservation, loan=rows[0])
         for loan in street.dice.sample(rows, min(len(rows), street.dice.randint(0, 2))):
             yield street.dice.randint(0, 1) + 1
-            _try(partial(do, waiting.give_up, loan=loan))
+            _try(partial(do, waiting.cancel_loan_request, loan=loan))
         if street.chance(0.3):
-            _try(partial(do, reserving.decline, loan=rows[-1], answer="要检修"))
+            _try(partial(do, reserving.decline_reservation, loan=rows[-1], answer="要检修"))
         yield 3
     if copy.item.facility and street.chance(0.5):
         do(facilities.close_facility, SYSTEM, facility=copy.item.facility)
@@ -171,11 +175,11 @@ def book(street: Street, copy: Copy) -> Story:
     """A book that three wait for. Not everybody comes for it."""
     reader, *others = street.some_people(4)
     if not Loan.objects.filter(item=copy.item, state__in=("asked", "ready", "out")).exists():
-        street.do(lending.lend, copy=copy, person=reader, station=copy.station)
+        street.do(lending.lend_copy, copy=copy, person=reader, station=copy.station)
         for person in others:
-            _try(partial(street.do, waiting.ask, item=copy.item, person=person, station=copy.station))
+            _try(partial(street.do, waiting.request_book, item=copy.item, person=person, station=copy.station))
         yield 4
-        street.do(lending.take_back, copy=copy, station=copy.station)
+        street.do(lending.return_copy, copy=copy, station=copy.station)
 
 
 def room_closes(street: Street) -> Story:
@@ -205,6 +209,6 @@ def second_record(street: Street) -> Story:
     closed = Activity.objects.filter(kind="course", thread__state="planned").exclude(stage="open")
     for one in closed.order_by("-pk")[:2]:
         with suppress(StuckError), street.shown_to(double, one.title):
-            street.do(signing.sign_up, number=one.number, party=[double], namesake=True)
+            street.do(signing.sign_up_party, number=one.number, party=[double], namesake=True)
     yield street.dice.randint(1, 6)
     street.do(merging.merge_people, keep=Person.objects.get(pk=person.pk), other=double)

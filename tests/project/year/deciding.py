@@ -35,7 +35,7 @@ CAPACITY = {
 def _opened(street: Street, place: Place) -> str:
     person = street.dice.choice(street.residents(place))
     said = {"words": "楼道灯不亮", "channel": "counter", "speaker": intake.Speaker(person=person)}
-    number = street.do(intake.record, place=person.place, **said).voice.thread.number
+    number = street.do(intake.record_voice, place=person.place, **said).voice.thread.number
     street.do(
         matters.open_matter, number=number, title="楼道灯", description="不亮", category="shared", klass="complex"
     )
@@ -46,28 +46,33 @@ def matter(street: Street) -> Story:
     """A unit answers by itself or through a worker; it may decline or want more time."""
     number, unit = _opened(street, street.world.gh), street.dice.choice(street.units)
     do, by = partial(street.do, number=number), street.dice.choice([None, street.unit_logins[unit.pk]])
-    do(matters.ask, unit=unit)
+    do(matters.assign_matter_to_unit, unit=unit)
     yield 1
     if street.chance(0.15):
-        do(answering.decline, by, reason="不归我们")
+        do(answering.decline_matter, by, reason="不归我们")
         return
-    do(answering.accept, by)
-    do(answering.promise, by, what="换灯", due=street.day(5))
+    do(answering.accept_matter, by)
+    do(answering.make_commitment, by, what="换灯", due=street.day(5))
     yield 4
     if street.chance(0.4):
-        do(answering.propose_date, by, due=street.day(6), text="等零件")
+        do(answering.propose_commitment_date, by, due=street.day(6), text="等零件")
         yield 1
-        do(matters.agree_date, agreed=street.chance(0.7))
+        do(matters.decide_extension_request, agreed=street.chance(0.7))
     yield from _kept(street, number, by)
 
 
 def _kept(street: Street, number: str, by: Viewer | None) -> Story:
     for row in Commitment.objects.filter(matter__thread__number=number, delivered_at=None, dropped_at=None):
         street.do(
-            answering.deliver, by, number=number, commitment=row.uuid, text="好了", photos=[answering.Photo(photo())]
+            answering.deliver_commitment,
+            by,
+            number=number,
+            commitment=row.uuid,
+            text="好了",
+            photos=[answering.Photo(photo())],
         )
     yield 2
-    street.do(judging.judge, voice=number, heard=True, solved=street.chance(0.7), satisfied=3, how="phone")
+    street.do(judging.record_evaluation, voice=number, heard=True, solved=street.chance(0.7), satisfied=3, how="phone")
 
 
 def _called(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
@@ -134,14 +139,14 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
     seats = _seated(street, number, procedure, place)
     do(meetings.open_meeting_sitting)
     if procedure.answer_opinions:
-        opinion = do(opinions.give, item=1, seat=seats[0], side="against", text="太亮")
-        do(opinions.answer, opinion=opinion.uuid, answer="partly", reason="换小一点的")
+        opinion = do(opinions.record_opinion, item=1, seat=seats[0], side="against", text="太亮")
+        do(opinions.answer_opinion, opinion=opinion.uuid, answer="partly", reason="换小一点的")
     if procedure.majority:
-        motion = do(room.move, item=1, text="全部换新灯。", mover=seats[0]).uuid
-        do(room.second, motion=motion, seat=seats[1])
+        motion = do(room.propose_motion, item=1, text="全部换新灯。", mover=seats[0]).uuid
+        do(room.second_motion, motion=motion, seat=seats[1])
         do(room.close_debate, motion=motion)
         areas = {"area": 100 * len(seats), "area_yes": 100 * (len(seats) - 1)} if procedure.by_area else {}
-        do(room.count, motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0, **areas)])
+        do(room.record_vote_count, motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0, **areas)])
         street.begin(resolution(street, number, motion, about), 1)
     do(meetings.record_item_result, order=1, text="照大家说的办。")
     do(meetings.record_item_result, order=2, text="再看看。", postponed=street.chance(0.3))
@@ -154,46 +159,48 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
 
 def resolution(street: Street, meeting_number: str, motion: UUID, about: str) -> Story:
     """Posted, perhaps objected to or revoked, in force, done."""
-    row = street.do(room.resolve, number=meeting_number, motion=motion, matters=[about])
+    row = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
     do, unit = partial(street.do, number=row.thread.number), street.dice.choice(street.units[1:])
-    do(room.set_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
-    do(room.set_duty, owner=unit, what="数一数", due=street.day(25))
-    do(room.post, where="公开栏")
+    do(room.add_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
+    do(room.add_duty, owner=unit, what="数一数", due=street.day(25))
+    do(room.post_resolution, where="公开栏")
     yield 2
     if street.every(6, "revoked"):
-        do(room.revoke, reason="钱不够")
+        do(room.revoke_resolution, reason="钱不够")
         return
     if street.every(3, "objected"):
         person = street.dice.choice(street.residents(row.meeting.place))
-        said = do(objections.object_to, text="太贵", channel="counter", person=person)
+        said = do(objections.object_to_resolution, text="太贵", channel="counter", person=person)
         yield 2
         do(objections.answer_objections, orders=[said.order], upheld=(upheld := street.chance(0.3)), reason="问过价了")
         if upheld:
             return
     yield 15
-    do(room.put_in_force)
+    do(room.put_resolution_in_force)
     yield street.dice.randint(3, 14)
-    do(room.finish_duty, street.unit_logins[unit.pk], duty=row.duties.get(number="").uuid, text="数过了")
+    do(room.record_duty_done, street.unit_logins[unit.pk], duty=row.duties.get(number="").uuid, text="数过了")
     yield from _kept(street, about, None)
 
 
 def article(street: Street, kind: str) -> Story:
     """A notice hangs first and is reviewed later; the others wait for their review."""
-    said = writing.Wording(
+    said = writing.ArticleContent(
         "明天停水", (Paragraph("上午八点到十一点停水，请先存一点。" * 8),), kind=kind, byline="居委会"
     )
-    do = partial(street.do, uuid=street.do(writing.begin, said=said, place=street.world.gh).uuid)
-    do(reviewing.send)
+    do = partial(street.do, uuid=street.do(writing.create_article, said=said, place=street.world.gh).uuid)
+    do(reviewing.submit_article_for_review)
     if kind == "notice":
-        do(reviewing.hang)
+        do(reviewing.publish_urgent_notice)
     yield 0
-    do(reviewing.confirm if kind == "notice" else reviewing.approve)
+    do(reviewing.confirm_published_article if kind == "notice" else reviewing.approve_article)
 
 
 def issue(street: Street, place: Place) -> Story:
     """What happened since the last issue is laid out and printed."""
-    row = street.do(issues.begin, place=place, shape=issues.Shape(name="邻里简讯", day=street.day(1), pages=2))
+    row = street.do(
+        issues.create_issue, place=place, shape=issues.IssueSettings(name="邻里简讯", day=street.day(1), pages=2)
+    )
     yield 1
     row.refresh_from_db()
-    issues.lay_out(uuid=row.uuid, version=row.version, now=street.now)
+    issues.lay_out_issue(uuid=row.uuid, version=row.version, now=street.now)
     street.do(printing.print_issue, uuid=row.uuid, version=row.version)

@@ -20,23 +20,32 @@ def enrol(street: Street) -> None:
     """Fourteen helpers, the secretary among them, and twelve households."""
     people, until = street.residents(street.world.gh), street.day(360)
     for person in (people[0], *people[10:23]):
-        street.do(needing.enlist, person=person, said=needing.Offer("volunteer", until, skills=["company"]))
+        street.do(
+            needing.enlist_helper, person=person, said=needing.HelperOffer("volunteer", until, skills=["company"])
+        )
     for person in people[30:42]:
-        street.do(needing.assess, person=person, said=needing.Needed(["company"], 2, 7, until), wording=town.YES)
+        street.do(
+            needing.record_assessment,
+            person=person,
+            said=needing.AssessmentInput(["company"], 2, 7, until),
+            wording=town.YES,
+        )
 
 
 def match(street: Street) -> Story:
     """Whoever has nobody is proposed a helper; some say no."""
-    proposed = street.do(pairing.adopt, run=street.do(pairing.propose, path=street.world.gh.path))
+    proposed = street.do(
+        pairing.adopt_pairing_run, run=street.do(pairing.create_pairing_run, path=street.world.gh.path)
+    )
     yield 1
     for pair in proposed:
         street.begin(_answers(street, pair))
 
 
 def _answers(street: Street, pair: Pair) -> Story:
-    street.do(pairing.answer, pair=pair, side=pairing.HELPER, yes=True)
+    street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HELPER, yes=True)
     yield 1
-    street.do(pairing.answer, pair=pair, side=pairing.HOME, yes=street.chance(0.85))
+    street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HOME, yes=street.chance(0.85))
 
 
 def _a_pair(street: Street) -> Pair:
@@ -47,30 +56,30 @@ def _a_pair(street: Street) -> Pair:
 
 def visit(street: Street) -> Story:
     """Any outcome; it may be called off, never scanned out of, or denied."""
-    row = street.do(visits.plan, pair=_a_pair(street), starts_at=street.now + DAY, minutes=60, service="company")
+    row = street.do(visits.plan_visit, pair=_a_pair(street), starts_at=street.now + DAY, minutes=60, service="company")
     do = partial(street.do, visit=row)
     if street.chance(0.1):
-        do(visits.cancel)
+        do(visits.cancel_visit)
         return
     yield 1
-    do(visits.begin, how="phone")
+    do(visits.begin_visit, how="phone")
     if street.chance(0.12):
         return
     street.now += HOUR / 2
     outcome = street.dice.choice(["well", "well", "thing", "worse", "danger", "nobody"])
-    do(visits.end, outcome=outcome)
+    do(visits.end_visit, outcome=outcome)
     yield 1
     if outcome != "nobody":
-        do(visits.confirm, happened=street.chance(0.8))
+        do(visits.confirm_or_deny_visit, happened=street.chance(0.8))
     yield 1
     for follow_up in FollowUp.objects.filter(visit=row, done_at=None).order_by("pk"):
-        street.do(follow_ups.finish, row=follow_up, result="went")
+        street.do(follow_ups.record_follow_up_result, row=follow_up, result="went")
 
 
 def holiday(street: Street) -> Story:
     """A helper is away for a month."""
     pair = _a_pair(street)
-    street.do(absence.go_away, helper=pair.helper, first_on=street.day(4), last_on=street.day(34))
+    street.do(absence.record_helper_absence, helper=pair.helper, first_on=street.day(4), last_on=street.day(34))
     yield 1
     busy = Pair.objects.exclude(state="ended").values("helper")
     for helper in (
@@ -78,7 +87,7 @@ def holiday(street: Street) -> Story:
         .exclude(pk__in=busy)
         .order_by("-pk")[:1]
     ):
-        yield from _answers(street, street.do(absence.stand_in, pair=pair, helper=helper))
+        yield from _answers(street, street.do(absence.propose_stand_in, pair=pair, helper=helper))
 
 
 def parting(street: Street, how: str) -> Story:
@@ -100,32 +109,38 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
     """Asked for, arranged, given, approved; or nobody is found, or she says it was not so."""
     people = street.residents(street.world.gh)
     row = row or street.do(
-        helping.ask, person=street.dice.choice(people[50:]), service=service, words="麻烦", offers=False
+        helping.request_or_offer_help,
+        person=street.dice.choice(people[50:]),
+        service=service,
+        words="麻烦",
+        offers=False,
     )
     do = partial(street.do, row=row)
     yield 2
     if street.chance(0.15):
-        do(helping.drop)
+        do(helping.cancel_help)
         return
     helper, starts = street.dice.choice([one for one in people[:4] if one != row.served]), street.now + DAY
-    plan = helping.Plan(service, helper, row.served, starts, starts + HOUR, row.from_card, insurance="街道统一投保")
-    do(helping.plan, said=plan, place_path=street.world.gh.path)
+    plan = helping.HelpPlan(service, helper, row.served, starts, starts + HOUR, row.from_card, insurance="街道统一投保")
+    do(helping.plan_help, said=plan, place_path=street.world.gh.path)
     yield 2
-    do(helping.given, began=starts, ended=starts + HOUR)
+    do(helping.record_help_given, began=starts, ended=starts + HOUR)
     if street.chance(0.2):
-        do(objecting.object_to, objection=street.dice.choice(["no", "other"]), words="不是这样")
+        do(objecting.object_to_help, objection=street.dice.choice(["no", "other"]), words="不是这样")
         yield 1
-        do(objecting.answer, counts=False, why="问过两边")
+        do(objecting.answer_help_objection, counts=False, why="问过两边")
         return
-    do(helping.confirm)
+    do(helping.confirm_help)
     yield 1
-    do(claims.approve)
+    do(claims.approve_help)
 
 
 def redemption(street: Street) -> Story:
     """Whoever earned last spends an hour."""
     person = Help.objects.filter(state="credited").latest("pk").helper
-    asked = street.do(applying.apply, person=person, kind="redeem", minutes=60, service="errands", words="买米")
+    asked = street.do(
+        applying.create_card_application, person=person, kind="redeem", minutes=60, service="errands", words="买米"
+    )
     yield 1
-    street.do(applying.agree, row=asked)
+    street.do(applying.approve_card_application, row=asked)
     yield from favour(street, "errands", Help.objects.latest("pk"))

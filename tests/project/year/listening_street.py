@@ -51,7 +51,7 @@ class ListeningStreet(Street):
         self._lost: set[tuple[str, int]] = set()
         self.rooms = [facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
         library = facility("图书室", self.world.gh)
-        self.station = setup.open_station(facility=library, group=self.world.committee, by=SYSTEM, now=self.now)
+        self.station = setup.open_lending_station(facility=library, group=self.world.committee, by=SYSTEM, now=self.now)
         self._listeners: dict[str, Listener] = {}
         self._weekly: set[str] = set()
         self._people = [one.pk for one in self.residents(self.world.gh)[-LISTENERS:]]
@@ -98,7 +98,9 @@ class ListeningStreet(Street):
     def add_thing(self, *, room: bool = False, kind: str = "tool") -> Copy:
         title = self.name("物")
         more = {"kind": "room", "facility": facility(title, self.world.gh, "activity")} if room else {"kind": kind}
-        return self.do(cataloguing.add, facts=cataloguing.Facts(title, **more), station=self.station)
+        return self.do(
+            cataloguing.add_catalogue_item, facts=cataloguing.ItemDetails(title, **more), station=self.station
+        )
 
     @contextmanager
     def shown_to(self, person: Person, title: str) -> Iterator[None]:

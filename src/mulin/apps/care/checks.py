@@ -14,7 +14,7 @@ from mulin.core.records.checks import Finding
 ACTIVE = Pair.State.ACTIVE
 
 
-def _pairs() -> Iterator[int | Finding]:
+def _verify_active_pairs() -> Iterator[int | Finding]:
     """Report active pairs that are banned or whose helper has left, and helpers over capacity."""
     kept_apart = Ban.objects.filter(helper=OuterRef("helper"), person=OuterRef("person"))
     rows = Pair.objects.filter(state=ACTIVE)
@@ -30,7 +30,7 @@ def _pairs() -> Iterator[int | Finding]:
         yield Finding(str(helper.uuid), "结对的户数超过了说好的")
 
 
-def _visits() -> Iterator[int | Finding]:
+def _verify_confirmed_visits() -> Iterator[int | Finding]:
     """Report visits that their own helper confirmed, and helpers recorded at two households at once."""
     rows = Visit.objects.filter(state=Visit.State.CONFIRMED)
     yield rows.count()
@@ -48,6 +48,8 @@ def _visits() -> Iterator[int | Finding]:
             at_door[helper] = max(ended, at_door.get(helper, ended))
 
 
-def register() -> None:
-    checks.register(checks.Check("结对", Pair.objects.filter(state=ACTIVE).count, _pairs))
-    checks.register(checks.Check("走访", Visit.objects.filter(state=Visit.State.CONFIRMED).count, _visits))
+def register_checks() -> None:
+    checks.register(checks.Check("结对", Pair.objects.filter(state=ACTIVE).count, _verify_active_pairs))
+    checks.register(
+        checks.Check("走访", Visit.objects.filter(state=Visit.State.CONFIRMED).count, _verify_confirmed_visits)
+    )

@@ -17,7 +17,7 @@ from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _visits(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_visit_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     hers = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
     rows = gate.filter_visible(hers, viewer, "list").select_related("pair__person", "pair__helper__person")
     for visit in rows.order_by("-starts_at", "-pk")[:most]:
@@ -33,5 +33,5 @@ def _visits(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
         )
 
 
-def register() -> None:
-    dealings.register("care", _visits, dealings.Topic.VISITS)
+def register_history() -> None:
+    dealings.register("care", _list_visit_history, dealings.Topic.VISITS)

@@ -10,12 +10,12 @@ from django.db.models import Min, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Pair, Visit
-from mulin.apps.care.policies import VERB
+from mulin.apps.care.policies import CARE_PERMISSION
 from mulin.apps.care.queries import near
-from mulin.apps.care.queries.proposals import minutes
-from mulin.apps.care.queries.walking import TOO_FAR_S, building, find_unmeasured, seconds
-from mulin.apps.care.rules.codes import RHYTHMS
-from mulin.apps.care.rules.due import FIRST_DAYS, first_due
+from mulin.apps.care.queries.proposals import round_up_to_minutes
+from mulin.apps.care.queries.walking import TOO_FAR_S, compute_walk_seconds, get_building_path, list_unmapped_buildings
+from mulin.apps.care.rules.codes import VISIT_INTERVALS
+from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due
 from mulin.core.people import taking_part
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.records import definitions
@@ -29,45 +29,49 @@ from mulin.core.records.definitions import (
     Observation,
 )
 
-URGENT = 3  # of `codes.RISKS`, and above
-WHO = IndicatorLink(_("看有事找谁"), "care:near", query="community={code}")
-UNHELPED = (IndicatorLink(_("看还没有人帮的人家"), "care:desk", VERB), WHO)
+URGENT_RISK = 3  # of `codes.RISKS`, and above
+CONTACTS_LINK = IndicatorLink(_("看有事找谁"), "care:near", query="community={code}")
+UNPAIRED_LINKS = (IndicatorLink(_("看还没有人帮的人家"), "care:desk", CARE_PERMISSION), CONTACTS_LINK)
 
 
-def _standing(at: datetime) -> Q:
+def _match_current_at(at: datetime) -> Q:
     """Return a filter for rows that had not ended, of residents who had not left, at a given moment."""
     day = to_local_date(at)
     return (Q(ended_at=None) | Q(ended_at__gte=at)) & (Q(person__left_on=None) | Q(person__left_on__gte=day))
 
 
-def _current_pairs(span: MonthRange) -> QuerySet[Pair]:
+def _select_pairs_at_period_end(span: MonthRange) -> QuerySet[Pair]:
     """Return the pairs that were active at a period's end, without stand-ins, who add no household."""
-    return Pair.objects.filter(_standing(span.end), began_at__lt=span.end, covers=None).order_by("pk")
+    return Pair.objects.filter(_match_current_at(span.end), began_at__lt=span.end, covers=None).order_by("pk")
 
 
-def _pairs(span: MonthRange) -> list[tuple[int, str, int, bool]]:
+def _list_pair_walks(span: MonthRange) -> list[tuple[int, str, int, bool]]:
     """Return each pair's resident, place path, walking time and whether that is estimated, at a period's end."""
     columns = ("person", "person__place_path", "walk", "walk_guessed")
-    return span.memoize("pairs", lambda: list(_current_pairs(span).values_list(*columns)))
+    return span.memoize("pairs", lambda: list(_select_pairs_at_period_end(span).values_list(*columns)))
 
 
-def _assessed(at: datetime) -> QuerySet[Assessment]:
+def _select_assessments_at(at: datetime) -> QuerySet[Assessment]:
     """Return the needs assessments current at a moment; expired ones count, because the need remains."""
-    return Assessment.objects.filter(_standing(at), assessed_on__lt=to_local_date(at)).order_by("pk")
+    return Assessment.objects.filter(_match_current_at(at), assessed_on__lt=to_local_date(at)).order_by("pk")
 
 
-def _urgent(span: MonthRange) -> Iterator[Observation]:
-    helped = {person for person, _path, *_walk in _pairs(span)}
+def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]:
+    helped = {person for person, _path, *_walk in _list_pair_walks(span)}
     before, after = (
-        dict(_assessed(at).filter(risk__gte=URGENT, **living).values_list("person", "person__place_path"))
+        dict(
+            _select_assessments_at(at)
+            .filter(risk__gte=URGENT_RISK, **living)
+            .values_list("person", "person__place_path")
+        )
         for at, living in ((span.start, {"person__left_on": None}), (span.end, {}))
     )
     yield from (Observation(path, int(person in helped)) for person, path in after.items())
     yield from (Observation(path, None, silent=True) for person, path in before.items() if person not in after)
 
 
-def _in_time(began: date, every: int, visited: Iterable[date], span: MonthRange) -> bool:
-    due = first_due(began, every)
+def _were_visits_on_time(began: date, every: int, visited: Iterable[date], span: MonthRange) -> bool:
+    due = compute_first_visit_due(began, every)
     for day in visited:
         if day > due and day >= span.first:
             return False
@@ -75,12 +79,12 @@ def _in_time(began: date, every: int, visited: Iterable[date], span: MonthRange)
     return due > span.last
 
 
-def _visits(span: MonthRange) -> Iterator[Observation]:
-    rhythm = dict(_assessed(span.end).values_list("person", "every"))
+def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
+    rhythm = dict(_select_assessments_at(span.end).values_list("person", "every"))
     began = dict(Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at")))
     rows = Visit.objects.filter(
         state__in=[Visit.State.ENDED, Visit.State.CONFIRMED],
-        ended_at__gte=span.start - timedelta(days=max(RHYTHMS)),
+        ended_at__gte=span.start - timedelta(days=max(VISIT_INTERVALS)),
         ended_at__lt=span.end,
     )
     said, confirmed = defaultdict[int, list[date]](list), defaultdict[int, list[date]](list)
@@ -88,49 +92,60 @@ def _visits(span: MonthRange) -> Iterator[Observation]:
         day = to_local_date(at or span.end)
         said[person].append(day)
         confirmed[person] += [day] if state == Visit.State.CONFIRMED else []
-    for person, path in {person: path for person, path, *_walk in _pairs(span)}.items():
+    for person, path in {person: path for person, path, *_walk in _list_pair_walks(span)}.items():
         since, every = to_local_date(began[person]), rhythm.get(person, FIRST_DAYS)
-        if first_due(since, every) <= span.last or said[person]:
-            good = _in_time(since, every, confirmed[person], span) and (bool(confirmed[person]) or not said[person])
-            yield Observation(path, int(good), silent=not good and _in_time(since, every, said[person], span))
+        if compute_first_visit_due(since, every) <= span.last or said[person]:
+            good = _were_visits_on_time(since, every, confirmed[person], span) and (
+                bool(confirmed[person]) or not said[person]
+            )
+            yield Observation(
+                path, int(good), silent=not good and _were_visits_on_time(since, every, said[person], span)
+            )
 
 
-def _walks(span: MonthRange) -> Iterator[Observation]:
-    pairs = _pairs(span)
-    yield from (Observation(path, minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
+def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
+    pairs = _list_pair_walks(span)
+    yield from (Observation(path, round_up_to_minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
     if any(guessed for *_rest, guessed in pairs):
         yield from _measure_guessed_walks(span)
 
 
 def _measure_guessed_walks(span: MonthRange) -> Iterator[Observation]:
     """Yield the walking times of pairs that were made without the map, once both buildings are on it."""
-    rows = _current_pairs(span).filter(walk_guessed=True).select_related("person__place", "helper__person__place")
-    ends = [(row.person.place_path, building(row.person.place), building(row.helper.person.place)) for row in rows]
+    rows = (
+        _select_pairs_at_period_end(span)
+        .filter(walk_guessed=True)
+        .select_related("person__place", "helper__person__place")
+    )
+    ends = [
+        (row.person.place_path, get_building_path(row.person.place), get_building_path(row.helper.person.place))
+        for row in rows
+    ]
     buildings, last = {path for _door, *two in ends for path in two}, span.end - timedelta(seconds=1)
-    mapped = sorted(buildings - find_unmeasured(buildings, last))
-    at, table = {path: number for number, path in enumerate(mapped)}, seconds(mapped, mapped, last)
+    mapped = sorted(buildings - list_unmapped_buildings(buildings, last))
+    at, table = {path: number for number, path in enumerate(mapped)}, compute_walk_seconds(mapped, mapped, last)
     for door, home, start in ends:
         if home in at and start in at:
             walk = int(table[at[home], at[start]])
-            yield Observation(door, minutes(walk if walk >= 0 else TOO_FAR_S))
+            yield Observation(door, round_up_to_minutes(walk if walk >= 0 else TOO_FAR_S))
         else:
             yield Observation(door, None, silent=True)
 
 
-def _list_asking_doors(span: MonthRange) -> dict[str, bool]:
+def _map_households_to_answered(span: MonthRange) -> dict[str, bool]:
     """Return, for each household that asked for contact, whether it was always answered within a day."""
-    rows = Ask.objects.filter(asked_at__range=(span.end - near.LATELY, span.end))
+    rows = Ask.objects.filter(asked_at__range=(span.end - near.MEASURED_PERIOD, span.end))
     kept: dict[str, bool] = {}
     for path, at, answered in rows.values_list("person__place_path", "asked_at", "answered_at"):
         # An open request that is less than a day old is not late yet, so it does not count.
-        if answered is not None or span.end - at > near.A_DAY:
-            kept[path] = kept.get(path, True) and answered is not None and answered - at <= near.A_DAY
+        if answered is not None or span.end - at > near.ANSWER_DEADLINE:
+            kept[path] = kept.get(path, True) and answered is not None and answered - at <= near.ANSWER_DEADLINE
     return kept
 
 
-def _count_asking(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
+def _count_contact_request_cases(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether they were answered in time; one under `named` that never asked has no result."""
-    kept = span.memoize("asking", lambda: _list_asking_doors(span))
+    kept = span.memoize("asking", lambda: _map_households_to_answered(span))
     found = Counter(Observation(path, int(good)) for path, good in kept.items())
     for house, some in group_doors_by_building(span).items():
         others = [door for door in some if door not in kept]
@@ -140,24 +155,24 @@ def _count_asking(span: MonthRange, named: tuple[str, ...]) -> Counter[Observati
     return +found
 
 
-def _contacts(span: MonthRange) -> Counter[Observation]:
+def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
     """Count the cases of the contact indicator, in which a household without a contact is a failure."""
     rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
-    return _count_asking(span, tuple(set(rows.values_list("place_path", flat=True))))
+    return _count_contact_request_cases(span, tuple(set(rows.values_list("place_path", flat=True))))
 
 
-def _asks(span: MonthRange) -> Counter[Observation]:
-    return _count_asking(span, ("",))
+def _measure_requests_answered(span: MonthRange) -> Counter[Observation]:
+    return _count_contact_request_cases(span, ("",))
 
 
-def _helpers(span: MonthRange) -> Iterable[int]:
+def _list_active_helper_ids(span: MonthRange) -> Iterable[int]:
     rows = Visit.objects.filter(**span.build_range_lookups("ended_at"), state=Visit.State.CONFIRMED)
     return rows.values_list("pair__helper__person", flat=True).distinct()
 
 
-def register() -> None:
+def register_distances() -> None:
     """Register care's indicators, and its helpers as participants."""
-    taking_part.register("care", _helpers)
+    taking_part.register("care", _list_active_helper_ids)
     definitions.register(
         IndicatorDefinition(
             key="helped",
@@ -171,8 +186,8 @@ def register() -> None:
             how=_(
                 "数评估为“离不开人看顾”和“一个人，出了事没人知道”的，一份评估算一户，过了期的也算。双方都答应了才算结对。"
             ),
-            count=_urgent,
-            doors=UNHELPED,
+            count=_measure_urgent_households_paired,
+            doors=UNPAIRED_LINKS,
         ),
         IndicatorDefinition(
             key="visited",
@@ -183,9 +198,9 @@ def register() -> None:
             silent=_("另有 %(n)s 户说是按时去了，还没有人核实，不算在里面。"),
             nobody=_("还没有该去的走访。"),
             how=_("两次走访隔的天数不超过说好的，第一次在一周以内。只认见到了人、第三个人核实过的走访。"),
-            count=_visits,
+            count=_measure_visits_on_time,
             caveat=True,
-            doors=UNHELPED,
+            doors=UNPAIRED_LINKS,
         ),
         IndicatorDefinition(
             key="walk",
@@ -196,10 +211,10 @@ def register() -> None:
             silent=_("另有 %(n)s 对算不出来：楼还没有标到地图上，社区可以补上。"),
             nobody=_("还没有结对，或者楼还没有标到地图上。"),
             how=_("按大人的步子，沿地图上的路从一幢楼走到另一幢，取正中间的那一对。不在地图上的楼不算。"),
-            count=_walks,
+            count=_measure_walking_times,
             version=2,  # the first guessed from addresses where a building was not on the map
             shape=Aggregation.MEDIAN,
-            doors=UNHELPED,
+            doors=UNPAIRED_LINKS,
         ),
         IndicatorDefinition(
             key="contact",
@@ -213,10 +228,10 @@ def register() -> None:
             how=_(
                 "看月底以前九十天里请联系人回话的记录。一户只算自己找的那几次，没有联系人的人家算没有得到回话；回话是工作人员自己记的。"
             ),
-            count=_contacts,
+            count=_measure_contact_coverage,
             months=3,
             version=2,  # the first let one answer count for all of a contact's doors
-            doors=(IndicatorLink(_("看哪里还没有联系人"), "care:contacts", VERB), WHO),
+            doors=(IndicatorLink(_("看哪里还没有联系人"), "care:contacts", CARE_PERMISSION), CONTACTS_LINK),
         ),
         IndicatorDefinition(
             key="contact-asked",
@@ -227,9 +242,9 @@ def register() -> None:
             silent=_("另有 %(n)s 户没有找过。"),
             nobody=_("没有人找过。"),
             how=_("只数月底以前九十天里自己请联系人回过话的人家。联系人回了一家的话，别家怎么样还不知道。"),
-            count=_asks,
+            count=_measure_requests_answered,
             caveat=True,
             months=3,
-            doors=(WHO,),
+            doors=(CONTACTS_LINK,),
         ),
     )

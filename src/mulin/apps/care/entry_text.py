@@ -14,7 +14,7 @@ from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
 
-TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
+SENTENCES: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "pairs_proposed": lambda fact: (
         _("给 %(households)s 户算了一份结对方案") % fact if fact["households"] else _("算了一份结对方案"),
         _("证明过：没有更好的配法") if fact["proven"] else "",
@@ -34,10 +34,10 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_care_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and the detail text of one register entry of care."""
-    return TELL[line.verb](line.payload)
+    return SENTENCES[line.verb](line.payload)
 
 
-def register() -> None:
-    entry_text.register((KIND,), tell)
+def register_entry_text() -> None:
+    entry_text.register((KIND,), describe_care_entry)

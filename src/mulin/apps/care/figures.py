@@ -12,18 +12,18 @@ from mulin.core.records import figures
 from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.records.figures import QuotableFigure
 
-LEAST = 10
+MIN_HOUSEHOLDS = 10
 
 
-def _visits(place: str, since: date, until: date) -> int | None:
+def _count_confirmed_visits(place: str, since: date, until: date) -> int | None:
     """Count a period's confirmed visits in a place; return None if they cover too few households to publish."""
     rows = Visit.objects.filter(
         state=Visit.State.CONFIRMED, ended_at__gte=start_of_day(since), ended_at__lt=end_of_day(until)
     )
     rows = rows.filter(pair__person__place_path__below=place)
     found = rows.aggregate(visits=Count("pk"), households=Count("pair", distinct=True))
-    return int(found["visits"]) if found["households"] >= LEAST else None
+    return int(found["visits"]) if found["households"] >= MIN_HOUSEHOLDS else None
 
 
-def register() -> None:
-    figures.register(QuotableFigure("visits", _("核实过的走访"), _visits))
+def register_figures() -> None:
+    figures.register(QuotableFigure("visits", _("核实过的走访"), _count_confirmed_visits))

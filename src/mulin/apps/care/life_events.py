@@ -20,13 +20,13 @@ from mulin.core.people.life_events import (
 from mulin.core.people.models import Person
 
 
-def _find_open(_now: datetime) -> QuerySet[Pair]:
+def _select_open_pairs(_now: datetime) -> QuerySet[Pair]:
     return Pair.objects.filter(state__in=OPEN)
 
 
-def _preview(person: Person, now: datetime) -> Iterator[str]:
+def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
     """Yield how many households a person helps; being helped is shown only on pages that log the access."""
-    if n := _find_open(now).filter(helper__person=person).count():
+    if n := _select_open_pairs(now).filter(helper__person=person).count():
         yield _("担任帮扶人：%(n)s 户") % {"n": n}
 
 
@@ -35,7 +35,11 @@ life_events.register(
     LifeEventHandlers(
         links=(
             build_ending_link(
-                "care.Pair.person", "her helper is told, and visits are cancelled", _find_open, OnMerge.ONE, ("helper",)
+                "care.Pair.person",
+                "her helper is told, and visits are cancelled",
+                _select_open_pairs,
+                OnMerge.ONE,
+                ("helper",),
             ),
             build_dormant_link(
                 "care.Helper.person", "her pairs end, and their households wait for another helper", OnMerge.ONE
@@ -50,6 +54,6 @@ life_events.register(
             ),
             build_unchanged_link("care.Ban.person", "it holds again if she returns"),
         ),
-        preview=_preview,
+        preview=_preview_departure,
     ),
 )

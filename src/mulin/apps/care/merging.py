@@ -8,27 +8,27 @@ from itertools import pairwise
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.needing import MOST
+from mulin.apps.care.actions.needing import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair, Visit
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
 from mulin.core.refusals import require
 
-HELPING = ("kind", "capacity", "skills", "dialects", "slots", "sex", "trained_until")
+HELPER_FIELDS = ("kind", "capacity", "skills", "dialects", "slots", "sex", "trained_until")
 
 
-def _settle(work: MergeContext) -> None:
-    _two_sides(work)
-    _one_assessment(work)
+def _merge_care_records(work: MergeContext) -> None:
+    _refuse_if_different_people(work)
+    _keep_latest_assessment(work)
     theirs = Helper.objects.filter(person=work.other).first()
     own = Helper.objects.filter(person=work.kept).first()
     if own is not None and theirs is not None:
-        _one_helper(work, own, theirs)
-    _one_pair(work)
+        _merge_helpers(work, own, theirs)
+    _merge_recipient_pairs(work)
 
 
-def _two_sides(work: MergeContext) -> None:
+def _refuse_if_different_people(work: MergeContext) -> None:
     """Refuse a merge if one record helped, was banned from or confirmed the other, or their visits overlap."""
     both = (work.kept, work.other)
     crossed = {"helper__person__in": both, "person__in": both}
@@ -48,7 +48,7 @@ def _two_sides(work: MergeContext) -> None:
     require(not twice, _("两份登记在同一时间走访了两户人家，这是两个人，或者走访记错了。"))
 
 
-def _one_assessment(work: MergeContext) -> None:
+def _keep_latest_assessment(work: MergeContext) -> None:
     """End all but the latest current needs assessment of two merged records."""
     stands = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
     latest = stands.order_by("-assessed_on", "-pk").first()
@@ -56,27 +56,29 @@ def _one_assessment(work: MergeContext) -> None:
         work.update_rows(stands.exclude(pk=latest.pk), ended_at=work.now)
 
 
-def _one_helper(work: MergeContext, own: Helper, theirs: Helper) -> None:
+def _merge_helpers(work: MergeContext, own: Helper, theirs: Helper) -> None:
     """Give the kept helper the households of both records; refuse if that exceeds the maximum."""
     active = Pair.objects.filter(state=Pair.State.ACTIVE, helper__in=(own, theirs))
     load = active.values("person").distinct().count()
-    require(load <= MOST, _("两份登记加起来结对了 %(n)s 户，一个人最多三户。请先结束几对，再并。") % {"n": load})
+    require(
+        load <= MAX_CAPACITY, _("两份登记加起来结对了 %(n)s 户，一个人最多三户。请先结束几对，再并。") % {"n": load}
+    )
     hers = Helper.objects.filter(pk=own.pk)
     if own.left_at is not None and theirs.left_at is None:
-        work.update_rows(hers, left_at=None, **{name: getattr(theirs, name) for name in HELPING})
+        work.update_rows(hers, left_at=None, **{name: getattr(theirs, name) for name in HELPER_FIELDS})
     if load > Helper.objects.get(pk=own.pk).capacity:
         work.update_rows(hers, capacity=load)
-    _end_doubles(work, Pair.objects.filter(helper__in=(own, theirs)), "person")
+    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(own, theirs)), "person")
     work.update_rows(Pair.objects.filter(helper=theirs), helper=own)
     work.update_rows(Ban.objects.filter(helper=theirs), helper=own)
     work.update_rows(Helper.objects.filter(pk=theirs.pk, left_at=None), left_at=work.now)
 
 
-def _one_pair(work: MergeContext) -> None:
-    _end_doubles(work, Pair.objects.filter(person__in=(work.kept, work.other)), "helper")
+def _merge_recipient_pairs(work: MergeContext) -> None:
+    _end_duplicate_pairs(work, Pair.objects.filter(person__in=(work.kept, work.other)), "helper")
 
 
-def _end_doubles(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:
+def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:
     """End duplicate pairs of the same two people; the earliest continues and takes over the open visits."""
     goes_on: dict[int, Pair] = {}
     for pair in pairs.filter(state__in=OPEN).order_by("state", "made_at", "pk"):  # active before proposed
@@ -87,13 +89,13 @@ def _end_doubles(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:
             work.update_rows(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
-def _figures(person: Person) -> Iterator[RecordFigure]:
+def _list_merge_figures(person: Person) -> Iterator[RecordFigure]:
     pairs = Pair.objects.filter(state=Pair.State.ACTIVE)
     yield RecordFigure(_("有几位帮扶人"), pairs.filter(person=person).count())
     yield RecordFigure(_("帮扶着几户"), pairs.filter(helper__person=person).count())
 
 
-def register() -> None:
+def register_merging() -> None:
     moves = (
         "care.Ask.person",
         "care.Emergency.person",
@@ -103,4 +105,6 @@ def register() -> None:
         "care.Pair.person",
     )
     names = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
-    merging.register("care", MergeRules(moves=moves, names=names, settle=_settle, figures=_figures))
+    merging.register(
+        "care", MergeRules(moves=moves, names=names, settle=_merge_care_records, figures=_list_merge_figures)
+    )

@@ -11,10 +11,10 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_duty_phone
 from mulin.core.records.days import to_local_date
 
-FEWEST = 10  # pairs; of fewer one would know who they are
+MIN_PUBLIC_PAIRS = 10  # pairs; of fewer one would know who they are
 
 
-def _unmet(span: NewsPeriod) -> Iterator[str]:
+def _describe_shortfalls(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence on the shortfalls: unvisited pairs, unpaired households and denied visits."""
     active = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE)
     visits = Visit.objects.filter(
@@ -34,11 +34,11 @@ def _unmet(span: NewsPeriod) -> Iterator[str]:
         yield "也有没做到的：" + "；".join(f"{count}{what}" for what, count in counts.items() if count) + "。"
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def build_care_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper story with the number of pairs and of confirmed visits."""
     pairs = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE).count()
     # The pairs are counted as they are today, so there is no story for a past period.
-    if pairs < FEWEST or span.past:
+    if pairs < MIN_PUBLIC_PAIRS or span.past:
         return
     visits = Visit.objects.filter(pair__person__place_path__below=span.path, state=Visit.State.CONFIRMED)
     came = visits.filter(confirmed_at__gt=span.since, confirmed_at__lte=span.until).count()
@@ -50,12 +50,12 @@ def pieces(span: NewsPeriod) -> Iterator[Story]:
         title=f"{pairs}户人家，门上有人敲",
         text=(
             f"到{format_chinese_date(to_local_date(span.until))}，有{pairs}户人家结了对：谁会来，叫什么，长什么样，家里人都知道。{visited}",
-            *_unmet(span),
+            *_describe_shortfalls(span),
             f"家里老人一个人住，想有个人常来看看？打{phone}，或者到窗口说一声。愿意去看别人的，也是这个号码。",
         ),
         weight=5,
     )
 
 
-def register() -> None:
-    news.register("care", pieces)
+def register_news() -> None:
+    news.register("care", build_care_stories)

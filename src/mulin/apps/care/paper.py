@@ -14,8 +14,8 @@ from django.utils.translation import gettext_noop
 from PIL import Image, ImageOps
 
 from mulin.apps.care.models import Assessment, Contact, Helper, Pair
-from mulin.apps.care.queries.mine import door_code
-from mulin.apps.care.rules.codes import EYES, NEEDS, OUTCOMES, TIPS, split, told
+from mulin.apps.care.queries.mine import derive_door_code
+from mulin.apps.care.rules.codes import EYES, NEEDS, OUTCOMES, TIPS, list_code_labels, split_codes
 from mulin.core import storage
 from mulin.core.exports import Disclosure
 from mulin.core.language import format_short_date, is_english_active
@@ -25,22 +25,24 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.engines import typeset
 
-SIDE = 300  # pixels of a face on paper
+PORTRAIT_PIXELS = 300  # pixels of a face on paper
 
 
-def _home(person: Person) -> tuple[str, str]:
+def _get_sender_and_phone(person: Person) -> tuple[str, str]:
     """Return the name and the duty phone of a person's community."""
     home: Place | None = find_community_of_path(person.place_path)
     return home.title if home else _("社区"), choose_duty_phone(home, find_subdistrict())
 
 
-def sees_badly(person: int) -> bool:
+def has_poor_eyesight(person: int) -> bool:
     """Return whether a person's assessment notes poor eyesight; it only sets the type size of letters."""
     return Assessment.objects.filter(person=person, ended_at=None, tips__contains=EYES).exists()
 
 
-def _letter(to: Person, subject: str, paragraphs: Sequence[str], today: date, *, large: bool = False) -> typeset.Letter:
-    sender, phone = _home(to)
+def _build_letter(
+    to: Person, subject: str, paragraphs: Sequence[str], today: date, *, large: bool = False
+) -> typeset.Letter:
+    sender, phone = _get_sender_and_phone(to)
     return typeset.Letter(
         sender=sender,
         phone=phone,
@@ -55,35 +57,40 @@ def _letter(to: Person, subject: str, paragraphs: Sequence[str], today: date, *,
     )
 
 
-def _shared(pairs: Sequence[Pair]) -> str:
+def _compute_common_place_path(pairs: Sequence[Pair]) -> str:
     """Return the place path that these pairs' residents share, which decides whose printout it is."""
     return commonpath([pair.person.place_path for pair in pairs]) if pairs else ""
 
 
-def _both_sides(pairs: Sequence[Pair], purpose: str) -> Disclosure:
+def _build_pair_disclosure(pairs: Sequence[Pair], purpose: str) -> Disclosure:
     return Disclosure([person.uuid for pair in pairs for person in (pair.person, pair.helper.person)], "care", purpose)
 
 
-def letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], *, today: date) -> HttpResponse:
+def render_pair_letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], *, today: date) -> HttpResponse:
     """Render a letter to each side of every pair; the helper's shows the address only once both have agreed."""
-    found = [letter for pair in pairs for letter in _both(pair, known.get(pair.person_id), today)]
-    discloses = _both_sides(pairs, gettext_noop("打印结对的信"))
-    return render_pdf_response("letter", found, file="letters", place_path=_shared(pairs), discloses=discloses)
+    found = [letter for pair in pairs for letter in _build_letters_for_pair(pair, known.get(pair.person_id), today)]
+    discloses = _build_pair_disclosure(pairs, gettext_noop("打印结对的信"))
+    return render_pdf_response(
+        "letter", found, file="letters", place_path=_compute_common_place_path(pairs), discloses=discloses
+    )
 
 
-def _both(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Letter]:
+def _build_letters_for_pair(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Letter]:
     helper, home = pair.helper.person, pair.person
-    what = _("、").join(str(word) for word in told(stands.needs if stands else "", NEEDS))
+    what = _("、").join(str(word) for word in list_code_labels(stands.needs if stands else "", NEEDS))
     if pair.state == Pair.State.ACTIVE:
-        hers = [_("%(name)s愿意来帮您：%(what)s。电话 %(phone)s。") % _about(helper, what)]
+        hers = [_("%(name)s愿意来帮您：%(what)s。电话 %(phone)s。") % _get_letter_placeholders(helper, what)]
         his = [
-            _("谢谢您愿意帮%(name)s：%(what)s。电话 %(phone)s。") % _about(home, what),
+            _("谢谢您愿意帮%(name)s：%(what)s。电话 %(phone)s。") % _get_letter_placeholders(home, what),
             _("门牌：%(door)s。") % {"door": format_full_address(home.place)},
-            *(str(tip) for tip in told(stands.tips if stands else "", TIPS)),
+            *(str(tip) for tip in list_code_labels(stands.tips if stands else "", TIPS)),
         ]
     else:
-        hers = [_("%(name)s想来帮您：%(what)s。您愿意吗？请告诉社区。") % _about(helper, what)]
-        his = [_("有一位邻居需要人：%(what)s。您愿意吗？双方都愿意了，再告诉您是哪一家。") % _about(home, what)]
+        hers = [_("%(name)s想来帮您：%(what)s。您愿意吗？请告诉社区。") % _get_letter_placeholders(helper, what)]
+        his = [
+            _("有一位邻居需要人：%(what)s。您愿意吗？双方都愿意了，再告诉您是哪一家。")
+            % _get_letter_placeholders(home, what)
+        ]
     if pair.first_on and pair.last_on:
         days = _("替班：%(first)s到%(last)s") % {
             "first": format_short_date(pair.first_on),
@@ -92,27 +99,31 @@ def _both(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Le
         hers.append(days)
         his.append(days)
     subject = _("结对帮扶")
-    large = stands is not None and EYES in split(stands.tips)
+    large = stands is not None and EYES in split_codes(stands.tips)
     return [
-        _letter(home, subject, hers, today, large=large),
-        _letter(helper, subject, his, today, large=sees_badly(helper.pk)),
+        _build_letter(home, subject, hers, today, large=large),
+        _build_letter(helper, subject, his, today, large=has_poor_eyesight(helper.pk)),
     ]
 
 
-def _about(person: Person, what: str) -> dict[str, str]:
+def _get_letter_placeholders(person: Person, what: str) -> dict[str, str]:
     return {"name": person.name, "what": what, "phone": person.phone or "—"}
 
 
-def slips(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
+def render_visit_slips(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
     """Render visit slips for helpers without a phone, to be signed by the resident and entered by a worker."""
-    discloses = _both_sides(pairs, gettext_noop("打印走访回条"))
+    discloses = _build_pair_disclosure(pairs, gettext_noop("打印走访回条"))
     return render_pdf_response(
-        "form", [_slip(request, pair) for pair in pairs], file="visit", place_path=_shared(pairs), discloses=discloses
+        "form",
+        [_build_visit_slip(request, pair) for pair in pairs],
+        file="visit",
+        place_path=_compute_common_place_path(pairs),
+        discloses=discloses,
     )
 
 
-def _slip(request: HttpRequest, pair: Pair) -> typeset.Form:
-    community, phone = _home(pair.person)
+def _build_visit_slip(request: HttpRequest, pair: Pair) -> typeset.Form:
+    community, phone = _get_sender_and_phone(pair.person)
     return typeset.Form(
         title=_("走访回条"),
         intro=[_("%(helper)s去%(name)s家") % {"helper": pair.helper.person.name, "name": pair.person.name}],
@@ -131,15 +142,18 @@ def _slip(request: HttpRequest, pair: Pair) -> typeset.Form:
     )
 
 
-def door(
+def render_door_card(
     request: HttpRequest, person: Person, named: Sequence[Contact], helpers: Sequence[Helper], *, today: date
 ) -> HttpResponse:
     """Render a resident's door card: contacts, helpers, and the code that a helper scans to check in and out."""
-    community, phone = _home(person)
-    faces = [typeset.Face(one.name, str(one.get_role_display()), [one.phone, one.hours], _square(one)) for one in named]
+    community, phone = _get_sender_and_phone(person)
+    faces = [
+        typeset.Face(one.name, str(one.get_role_display()), [one.phone, one.hours], _crop_portrait(one))
+        for one in named
+    ]
     for helper in helpers:
         lines = [helper.person.phone or "—", _("、").join(map(str, helper.when))]
-        faces.append(typeset.Face(helper.person.name, _("来帮您的人"), lines, _square(helper)))
+        faces.append(typeset.Face(helper.person.name, _("来帮您的人"), lines, _crop_portrait(helper)))
     card = typeset.Poster(
         community=community,
         kind=_("门卡"),
@@ -151,7 +165,7 @@ def door(
         ],
         phone=phone,
         day=today,
-        link=request.build_absolute_uri(reverse("care:here", args=[door_code(person)])),
+        link=request.build_absolute_uri(reverse("care:here", args=[derive_door_code(person)])),
         scan=_("帮扶人到了扫这里"),
         english=is_english_active(),
     )
@@ -159,7 +173,7 @@ def door(
     return render_pdf_response("poster", card, file="door", place_path=person.place_path, discloses=discloses)
 
 
-def _square(one: Contact | Helper) -> bytes:
+def _crop_portrait(one: Contact | Helper) -> bytes:
     """Return a portrait cropped square for the door card, or empty bytes if there is no readable photo."""
     data = storage.read_file(one.photo.path) if one.photo else None
     if data is None:
@@ -167,7 +181,9 @@ def _square(one: Contact | Helper) -> bytes:
     try:
         with Image.open(BytesIO(data)) as photo:
             out = BytesIO()
-            ImageOps.fit(photo.convert("RGB"), (SIDE, SIDE), centering=(0.5, 0.35)).save(out, "JPEG", quality=85)
+            ImageOps.fit(photo.convert("RGB"), (PORTRAIT_PIXELS, PORTRAIT_PIXELS), centering=(0.5, 0.35)).save(
+                out, "JPEG", quality=85
+            )
     except OSError:
         return b""
     return out.getvalue()

@@ -12,9 +12,9 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.actions import faces, notices
 from mulin.apps.care.actions.acts import KIND
-from mulin.apps.care.actions.near import drop_photo
+from mulin.apps.care.actions.near import delete_contact_photo
 from mulin.apps.care.models import Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Visit
-from mulin.apps.care.rules.codes import NEEDS, TIPS, told
+from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import personal_data
@@ -25,27 +25,29 @@ from mulin.core.records.models import Thread
 from mulin.core.records.sealed import redact_sealed_texts
 
 
-def _pairs(person: Person) -> QuerySet[Pair]:
+def _select_pairs_of_person(person: Person) -> QuerySet[Pair]:
     return Pair.objects.filter(Q(person=person) | Q(helper__person=person))
 
 
-def _bans(person: Person) -> QuerySet[Ban]:
+def _select_bans_of_person(person: Person) -> QuerySet[Ban]:
     return Ban.objects.filter(Q(person=person) | Q(helper__person=person))
 
 
-def _contacts(person: Person) -> QuerySet[Contact]:
+def _select_contacts_of_person(person: Person) -> QuerySet[Contact]:
     """Return a person's contact rows, matched by phone number because a contact has no link to a person."""
     return Contact.objects.filter(phone=person.phone) if person.phone else Contact.objects.none()
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     where = _("帮扶")
     for one in Assessment.objects.filter(person=person).order_by("pk"):
-        words = _("、").join(str(word) for word in (*told(one.needs, NEEDS), *told(one.tips, TIPS)))
+        words = _("、").join(
+            str(word) for word in (*list_code_labels(one.needs, NEEDS), *list_code_labels(one.tips, TIPS))
+        )
         yield PersonalDataRow(one.assessed_on, _("需要什么帮助"), f"{one.get_risk_display()}：{words}", where)
     for helper in Helper.objects.filter(person=person):
         yield PersonalDataRow(helper.added_at, _("做帮扶人"), helper.get_kind_display(), where)
-    for pair in _pairs(person).select_related("person", "helper__person").order_by("pk"):
+    for pair in _select_pairs_of_person(person).select_related("person", "helper__person").order_by("pk"):
         helps = pair.helper.person_id == person.pk
         # A helper is shown the resident's name only while the pair is active.
         other = (
@@ -56,72 +58,77 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(
             pair.made_at, _("我帮的人") if helps else _("帮我的人"), f"{other}{pair.get_state_display()}", where
         )
-    for visit in Visit.objects.filter(pair__in=_pairs(person)).order_by("pk"):
+    for visit in Visit.objects.filter(pair__in=_select_pairs_of_person(person)).order_by("pk"):
         text = f"{visit.get_service_display()} · {visit.get_state_display()}"
         yield PersonalDataRow(visit.starts_at, _("走访"), text, where)
     for found in FollowUp.objects.filter(pair__person=person).order_by("pk"):
         yield PersonalDataRow(found.raised_at, found.get_kind_display(), found.get_result_display(), where)
-    for ban in _bans(person).select_related("reason").order_by("pk"):
+    for ban in _select_bans_of_person(person).select_related("reason").order_by("pk"):
         yield PersonalDataRow(ban.set_at, _("不再结对"), _("理由是密封的"), where)
     for asked in Ask.objects.filter(person=person).select_related("contact").order_by("pk"):
         yield PersonalDataRow(asked.asked_at, _("请人联系"), asked.contact.name, where)
     for opened in Emergency.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(opened.opened_at, _("紧急查看"), opened.get_reason_display(), where)
-    for contact in _contacts(person).order_by("pk"):
+    for contact in _select_contacts_of_person(person).order_by("pk"):
         yield PersonalDataRow(
             contact.starts_on, _("有事找谁"), f"{contact.name} {contact.get_role_display()}", contact.place_path
         )
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Assessment.objects.filter(person=person))
     yield ErasureOutcome(Helper.objects.filter(person=person))
-    yield ErasureOutcome(_pairs(person))
-    yield ErasureOutcome(_bans(person))
+    yield ErasureOutcome(_select_pairs_of_person(person))
+    yield ErasureOutcome(_select_bans_of_person(person))
     yield ErasureOutcome(Ask.objects.filter(person=person))
     yield ErasureOutcome(Emergency.objects.filter(person=person))
-    yield ErasureOutcome(_contacts(person))
+    yield ErasureOutcome(_select_contacts_of_person(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete all of a person's care data; shredding the sealed reasons of bans leaves a register entry."""
-    bans = list(_bans(person).select_related("reason", "person"))
+    bans = list(_select_bans_of_person(person).select_related("reason", "person"))
     threads = {thread.place_path: thread for thread in Thread.objects.filter(kind=KIND)}
     reasons = [(threads[get_community_path(ban.person.place_path)], ban.reason) for ban in bans]
     redact_sealed_texts(reasons, by=by, now=now)
-    for contact in _contacts(person).select_related("photo"):
-        drop_photo(contact=contact, by=SYSTEM, now=now)
+    for contact in _select_contacts_of_person(person).select_related("photo"):
+        delete_contact_photo(contact=contact, by=SYSTEM, now=now)
     for helper in Helper.objects.filter(person=person).select_related("photo", "person"):
-        faces.drop(row=helper, by=SYSTEM, now=now)
-    pairs = list(_pairs(person))
+        faces.delete_portrait(row=helper, by=SYSTEM, now=now)
+    pairs = list(_select_pairs_of_person(person))
     visits = Visit.objects.filter(pair__in=pairs)
     personal.delete_notifications_about(
-        [*map(notices.about, pairs), *map(notices.about, visits)]
+        [*map(notices.build_notice_reference, pairs), *map(notices.build_notice_reference, visits)]
     )  # the other side was told her name
     for pair in pairs:
         if pair.state == Pair.State.ACTIVE:
-            notices.erased(pair, person.pk, now)
+            notices.notify_partner_erased(pair, person.pk, now)
     gone = 0
     own = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]  # noqa: SLF001
-    for rows in (_bans(person), _pairs(person), _contacts(person), *own):
+    for rows in (
+        _select_bans_of_person(person),
+        _select_pairs_of_person(person),
+        _select_contacts_of_person(person),
+        *own,
+    ):
         gone += rows.delete()[0]
     return ErasureResult(gone)
 
 
-def _busy() -> QuerySet[Any, Any]:
+def _select_people_with_care_records() -> QuerySet[Any, Any]:
     """Return the ids of residents and helpers with a pair or an assessment, current or archived."""
     helped, helping = Pair.objects.values("person"), Pair.objects.values("helper__person")
     assessed = Assessment.objects.values("person")
     return Person.objects.filter(Q(pk__in=helped) | Q(pk__in=helping) | Q(pk__in=assessed)).values("pk")
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "care",
         gettext_lazy("帮扶"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_care_data,
         covers=[
             "care.Assessment",
             "care.Helper",
@@ -134,5 +141,5 @@ def register() -> None:
             "care.Contact",
         ],
         rank=54,
-        busy=_busy,
+        busy=_select_people_with_care_records,
     )

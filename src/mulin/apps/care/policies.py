@@ -11,15 +11,15 @@ from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergenc
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-VERB, CONFIRM, TRUST = "care.work", "care.confirm", "care.trust"
+CARE_PERMISSION, CONFIRM, TRUST = "care.work", "care.confirm", "care.trust"
 ACTIVE = Pair.State.ACTIVE
 
 
-def _none() -> Q:
+def _match_nothing() -> Q:
     return Q(pk__in=[])
 
 
-class _Policy:
+class _CarePolicy:
     """The base policy of care: rows are visible to the people concerned and to the care workers of the place."""
 
     path = "person__place_path"
@@ -29,8 +29,8 @@ class _Policy:
         return Q(person__uuid=viewer.person)
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        own = self.own(viewer) if viewer.person else _none()
-        return rows.filter(own | viewer.build_scope_filter(VERB, self.path))
+        own = self.own(viewer) if viewer.person else _match_nothing()
+        return rows.filter(own | viewer.build_scope_filter(CARE_PERMISSION, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading whatever `visible` returns; anything else needs the permission at the row's place."""
@@ -42,7 +42,7 @@ class _Policy:
         return viewer.can(verb, str(place))
 
 
-class AssessmentPolicy(_Policy):
+class AssessmentPolicy(_CarePolicy):
     """Access to needs assessments: the resident, and the resident's helper while they are paired."""
 
     def own(self, viewer: Viewer) -> Q:
@@ -51,7 +51,7 @@ class AssessmentPolicy(_Policy):
         return Q(person__uuid=viewer.person) | Q(person__in=pairs, ended_at=None)
 
 
-class HelperPolicy(_Policy):
+class HelperPolicy(_CarePolicy):
     """Access to helper rows: the helper, and the residents in an open pair with that helper."""
 
     def own(self, viewer: Viewer) -> Q:
@@ -60,13 +60,15 @@ class HelperPolicy(_Policy):
         return Q(person__uuid=viewer.person) | Q(pk__in=pairs)
 
 
-class PairPolicy(_Policy):
+class PairPolicy(_CarePolicy):
     """Access to pairs: the resident, and the helper while the pair is active or, without names, proposed."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter pairs; the purpose `asked` gives a helper's proposed pairs, to show without name or address."""
         if purpose == "asked":
-            own = Q(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED) if viewer.person else _none()
+            own = (
+                Q(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED) if viewer.person else _match_nothing()
+            )
             return rows.filter(own)
         return super().visible(rows, viewer, purpose)
 
@@ -75,7 +77,7 @@ class PairPolicy(_Policy):
         return Q(person__uuid=viewer.person, state__in=OPEN) | Q(helper__person__uuid=viewer.person, state=ACTIVE)
 
 
-class VisitPolicy(_Policy):
+class VisitPolicy(_CarePolicy):
     """Access to visits: as for their pair, and for confirming staff while a visit awaits confirmation."""
 
     path = "pair__person__place_path"
@@ -91,25 +93,25 @@ class VisitPolicy(_Policy):
         return Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person, pair__state=ACTIVE)
 
 
-class FollowUpPolicy(_Policy):
+class FollowUpPolicy(_CarePolicy):
     """Access to follow-ups: only the care workers of the place."""
 
     path = "pair__person__place_path"
 
     def own(self, viewer: Viewer) -> Q:  # noqa: ARG002
         """Match no follow-up: residents are notified of the result instead."""
-        return _none()
+        return _match_nothing()
 
 
 class RunPolicy:
     """Access to pairing runs: care workers whose scope covers the run's whole place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        return rows.filter(viewer.build_scope_filter(VERB))
+        return rows.filter(viewer.build_scope_filter(CARE_PERMISSION))
 
     def may(self, viewer: Viewer, verb: str, row: Run) -> bool:
         """Check a permission at the run's place; reading needs the care permission."""
-        return viewer.can(VERB if verb == "read" else verb, row.place_path)
+        return viewer.can(CARE_PERMISSION if verb == "read" else verb, row.place_path)
 
 
 class ContactPolicy:
@@ -123,7 +125,7 @@ class ContactPolicy:
         return verb == "read" or viewer.can(verb, row.place_path)
 
 
-class AskPolicy(_Policy):
+class ContactRequestPolicy(_CarePolicy):
     """Access to contact requests: the resident who asked, and the care workers of the place."""
 
 
@@ -131,7 +133,7 @@ class EmergencyPolicy:
     """Access to emergency accesses: the worker who opened one, for a day, and the reviewers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _none()
+        opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _match_nothing()
         return rows.filter(opened | viewer.build_scope_filter(TRUST, "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:  # noqa: ARG002
@@ -139,7 +141,7 @@ class EmergencyPolicy:
         return viewer.can(TRUST, row.person.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Assessment, AssessmentPolicy())
     gate.register(Helper, HelperPolicy())
     gate.register(Pair, PairPolicy())
@@ -148,5 +150,5 @@ def register() -> None:
     gate.register(Ban, gate.PermissionPolicy(TRUST, "person__place_path"))
     gate.register(Run, RunPolicy())
     gate.register(Contact, ContactPolicy())
-    gate.register(Ask, AskPolicy())
+    gate.register(Ask, ContactRequestPolicy())
     gate.register(Emergency, EmergencyPolicy())

@@ -21,24 +21,24 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, Link, build_due_cell
 
-VERB = "care.work"
+CARE_PERMISSION = "care.work"
 PURPOSE = gettext_noop("了解走访情况")
-HAPPENED = (Visit.State.BEGUN, Visit.State.ENDED, Visit.State.CONFIRMED)
+VISITED_STATES = (Visit.State.BEGUN, Visit.State.ENDED, Visit.State.CONFIRMED)
 
 
-def _select_visits(viewer: Viewer) -> QuerySet[Visit]:
+def _select_visits_made(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits on which the helper came and met the resident, as far as the viewer may see them."""
-    rows = Visit.objects.filter(state__in=HAPPENED, began_at__isnull=False)
+    rows = Visit.objects.filter(state__in=VISITED_STATES, began_at__isnull=False)
     return gate.filter_visible(rows.exclude(outcome=codes.NOT_MET), viewer, "list")
 
 
-def _match_visited(viewer: Viewer, since: datetime | None) -> Q:
-    rows = _select_visits(viewer)
+def _match_visited_people(viewer: Viewer, since: datetime | None) -> Q:
+    rows = _select_visits_made(viewer)
     return Q(pk__in=(rows.filter(began_at__gte=since) if since else rows).values("pair__person"))
 
 
 def _find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> Iterable[tuple[int, datetime]]:
-    rows = _select_visits(viewer).filter(pair__person__in=people)
+    rows = _select_visits_made(viewer).filter(pair__person__in=people)
     last = dict(rows.values_list("pair__person").annotate(at=Max("began_at")))
     log_person_access(
         [one.uuid for one in people if one.pk in last], field="care", purpose=PURPOSE, viewer=viewer, now=now
@@ -46,7 +46,7 @@ def _find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -
     return last.items()
 
 
-def _build_next_visit(pairs: list[Pair], viewer: Viewer, now: datetime) -> Cell | None:
+def _build_next_visit_cell(pairs: list[Pair], viewer: Viewer, now: datetime) -> Cell | None:
     today = to_local_date(now)
     planned = Visit.objects.filter(pair__in=pairs, state=Visit.State.PLANNED, ends_at__gte=now)
     if visit := gate.filter_visible(planned, viewer, "list").order_by("starts_at").first():
@@ -56,24 +56,26 @@ def _build_next_visit(pairs: list[Pair], viewer: Viewer, now: datetime) -> Cell 
 
 
 def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
-    if not viewer.can(VERB, person.place_path):
+    if not viewer.can(CARE_PERMISSION, person.place_path):
         return profile.ProfileSection()
     rows = gate.filter_visible(Pair.objects.filter(person=person, state=Pair.State.ACTIVE), viewer, "list")
     pairs = list(rows.select_related("helper__person").order_by("pk"))
     assessment = gate.filter_visible(Assessment.objects.filter(person=person, ended_at=None), viewer, "read").first()
     if pairs or assessment:
         log_person_access([person.uuid], field="care", purpose=PURPOSE, viewer=viewer, now=now)
-    coming = _build_next_visit(pairs, viewer, now) if pairs else None
+    coming = _build_next_visit_cell(pairs, viewer, now) if pairs else None
     if assessment and assessment.paused_until:
         coming = Cell(_("暂停走访"), note=format_short_date(assessment.paused_until, to_local_date(now)))
     return profile.ProfileSection(
         glances=[(_("下次走访"), coming)] if coming else [],
         links=[Link(_("结对帮扶"), reverse("care:person", args=[person.uuid]), "hand-heart", _("服务"))],
         carers=[(pair.helper.person, _("替班帮扶人") if pair.covers_id else _("帮扶人")) for pair in pairs],
-        tips=[codes.TIPS[code] for code in codes.split(assessment.tips) if code in codes.TIPS] if assessment else [],
+        tips=[codes.TIPS[code] for code in codes.split_codes(assessment.tips) if code in codes.TIPS]
+        if assessment
+        else [],
     )
 
 
-def register() -> None:
+def register_profile() -> None:
     profile.register("care", _build_profile)
-    profile.register_visit_source("care", _find_last_visits, verb=VERB, since=_match_visited)
+    profile.register_visit_source("care", _find_last_visits, verb=CARE_PERMISSION, since=_match_visited_people)

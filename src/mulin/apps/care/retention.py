@@ -15,53 +15,77 @@ from mulin.core.records.provisions import VILLAGES_EXEMPT
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 YEAR, TWO_YEARS, THIRTY_YEARS = 366, 731, 10_958
-_OVER = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
+_LEGAL_BASIS = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
 
 
-def _over_by(then: datetime) -> Q:
+def _match_ended_before(then: datetime) -> Q:
     return Q(ended_at__lt=then) | Q(person__left_on__lt=to_local_date(then))
 
 
-def _assessments(now: datetime, days: int) -> QuerySet[Assessment]:
+def _select_expired_assessments(now: datetime, days: int) -> QuerySet[Assessment]:
     # Villages must keep welfare records for thirty years, whatever period is configured.
-    lawful = ~build_village_filter("person__place_path") | _over_by(compute_retention_cutoff(now, THIRTY_YEARS))
-    return Assessment.objects.filter(_over_by(compute_retention_cutoff(now, days)), lawful).order_by("pk")
+    lawful = ~build_village_filter("person__place_path") | _match_ended_before(
+        compute_retention_cutoff(now, THIRTY_YEARS)
+    )
+    return Assessment.objects.filter(_match_ended_before(compute_retention_cutoff(now, days)), lawful).order_by("pk")
 
 
-def _pairs(now: datetime, days: int) -> QuerySet[Pair]:
+def _select_expired_pairs(now: datetime, days: int) -> QuerySet[Pair]:
     rows = Pair.objects.filter(state=Pair.State.ENDED, ended_at__lt=compute_retention_cutoff(now, days))
     return rows.exclude(
         build_village_filter("person__place_path"), ended_at__gte=compute_retention_cutoff(now, THIRTY_YEARS)
     ).order_by("pk")
 
 
-def _runs(now: datetime, days: int) -> QuerySet[Run]:
+def _select_expired_runs(now: datetime, days: int) -> QuerySet[Run]:
     return Run.objects.filter(made_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _asks(now: datetime, days: int) -> QuerySet[Ask]:
+def _select_expired_contact_requests(now: datetime, days: int) -> QuerySet[Ask]:
     return Ask.objects.filter(asked_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _emergencies(now: datetime, days: int) -> QuerySet[Emergency]:
+def _select_expired_emergencies(now: datetime, days: int) -> QuerySet[Emergency]:
     return Emergency.objects.filter(opened_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def register() -> None:
+def register_retention() -> None:
     plain = retention.delete_rows
     welfare = _("帮困救助的材料留三十年（村级档案管理办法附表）")
     title = _("过去的帮扶评估")
     retention.register(
         RetentionCategory(
-            "care.assessments", title, THIRTY_YEARS, welfare, _assessments, plain, archive=True, exempt=VILLAGES_EXEMPT
+            "care.assessments",
+            title,
+            THIRTY_YEARS,
+            welfare,
+            _select_expired_assessments,
+            plain,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
         )
     )
     title = _("结束了的结对和走访")
     retention.register(
         RetentionCategory(
-            "care.pairs", title, THIRTY_YEARS, welfare, _pairs, plain, archive=True, exempt=VILLAGES_EXEMPT
+            "care.pairs",
+            title,
+            THIRTY_YEARS,
+            welfare,
+            _select_expired_pairs,
+            plain,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
         )
     )
-    retention.register(RetentionCategory("care.runs", _("结对方案"), TWO_YEARS, _OVER, _runs, plain))
-    retention.register(RetentionCategory("care.asks", _("请人联系的记录"), YEAR, _OVER, _asks, plain))
-    retention.register(RetentionCategory("care.emergencies", _("紧急查看的记录"), YEAR, _OVER, _emergencies, plain))
+    retention.register(
+        RetentionCategory("care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_runs, plain)
+    )
+    retention.register(
+        RetentionCategory("care.asks", _("请人联系的记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, plain)
+    )
+    retention.register(
+        RetentionCategory(
+            "care.emergencies", _("紧急查看的记录"), YEAR, _LEGAL_BASIS, _select_expired_emergencies, plain
+        )
+    )

@@ -11,9 +11,9 @@ from django.db.models.functions import Cast, Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.models import Round, Stop
-from mulin.apps.care.queries.rounds import SETTLED, select_open_stops, select_visits
+from mulin.apps.care.queries.rounds import SETTLED, select_open_stops, select_visited_stops
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings, merging, personal_data, profile
@@ -31,21 +31,21 @@ TASKS = {
 }
 
 
-def _link_round(key: str) -> str:
+def _build_round_url(key: str) -> str:
     return reverse("care:round", args=[UUID(key.partition("/")[0])])
 
 
-def _build_task_kind(kind: Round.Kind, title: Text, icon: str) -> owed.TaskType:
+def _build_round_task_type(kind: Round.Kind, title: Text, icon: str) -> owed.TaskType:
     round_, stop = (Cast(column, TextField()) for column in ("round__uuid", "uuid"))
     return owed.TaskType(
         f"rounds.{kind}",
         title,
-        VERB,
+        CARE_PERMISSION,
         lambda viewer, _now: select_open_stops(viewer).filter(round__kind=kind),
         day="round__due_on",
         text="round__title",
         key=Concat(round_, Value("/"), stop, output_field=TextField()),
-        url=_link_round,
+        url=_build_round_url,
         pile_url=lambda: reverse("care:rounds", query={"kind": kind.value, "state": "running"}),
         covers=("care.Round.due_on",),
         by="round__handler",
@@ -57,23 +57,25 @@ def _build_task_kind(kind: Round.Kind, title: Text, icon: str) -> owed.TaskType:
 
 
 def _find_last_visits(people: Sequence[Person], viewer: Viewer, _now: datetime) -> Iterable[tuple[int, datetime]]:
-    return select_visits(viewer).filter(person__in=people).values_list("person").annotate(at=Max("noted_at"))
+    return select_visited_stops(viewer).filter(person__in=people).values_list("person").annotate(at=Max("noted_at"))
 
 
-def _match_visited(viewer: Viewer, since: datetime | None) -> Q:
-    rows = select_visits(viewer)
+def _match_visited_people(viewer: Viewer, since: datetime | None) -> Q:
+    rows = select_visited_stops(viewer)
     return Q(pk__in=(rows.filter(noted_at__gte=since) if since else rows).values("person"))
 
 
-def _list_dealings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_stop_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     rows = gate.filter_visible(Stop.objects.filter(person=person, noted_at__isnull=False), viewer, "list")
     for stop in rows.select_related("round").order_by("-noted_at", "-pk")[:most]:
-        url = reverse("care:round", args=[stop.round.uuid]) if viewer.can(VERB, stop.round.place_path) else ""
+        url = (
+            reverse("care:round", args=[stop.round.uuid]) if viewer.can(CARE_PERMISSION, stop.round.place_path) else ""
+        )
         what, stands = stop.round.get_kind_display(), stop.get_outcome_display()
         yield HistoryItem(stop.noted_at or stop.round.made_at, what, stop.round.title, stands=str(stands), url=url)
 
 
-def _list_lines(person: Person) -> Iterator[personal_data.PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[personal_data.PersonalDataRow]:
     for stop in Stop.objects.filter(person=person).select_related("round").order_by("pk"):
         text = f"{stop.round.title} {stop.get_outcome_display()}".strip()
         yield personal_data.PersonalDataRow(
@@ -81,7 +83,7 @@ def _list_lines(person: Person) -> Iterator[personal_data.PersonalDataRow]:
         )
 
 
-def _settle_stops(work: merging.MergeContext) -> None:
+def _merge_stop_outcomes(work: merging.MergeContext) -> None:
     """Copy a settled outcome to the kept record where both merged records are in the same round."""
     for stop in Stop.objects.filter(person=work.other, outcome__in=SETTLED).order_by("pk"):
         hers = Stop.objects.filter(person=work.kept, round=stop.round_id).exclude(outcome__in=SETTLED)
@@ -92,18 +94,18 @@ def _select_old_rounds(now: datetime, days: int) -> QuerySet[Round]:
     return Round.objects.filter(due_on__lt=to_local_date(retention.compute_retention_cutoff(now, days))).order_by("pk")
 
 
-def register() -> None:
+def register_rounds() -> None:
     """Register the policies, tasks, history, merging, personal data and retention of rounds."""
-    gate.register(Round, gate.PermissionPolicy(VERB))
-    gate.register(Stop, gate.PermissionPolicy(VERB, "person__place_path"))
-    owed.register(*(_build_task_kind(kind, *words) for kind, words in TASKS.items()))
-    profile.register_visit_source("rounds", _find_last_visits, verb=VERB, since=_match_visited)
-    dealings.register("rounds", _list_dealings, dealings.Topic.VISITS)
-    merging.register("rounds", merging.MergeRules(moves=("care.Stop.person",), settle=_settle_stops))
+    gate.register(Round, gate.PermissionPolicy(CARE_PERMISSION))
+    gate.register(Stop, gate.PermissionPolicy(CARE_PERMISSION, "person__place_path"))
+    owed.register(*(_build_round_task_type(kind, *words) for kind, words in TASKS.items()))
+    profile.register_visit_source("rounds", _find_last_visits, verb=CARE_PERMISSION, since=_match_visited_people)
+    dealings.register("rounds", _list_stop_history, dealings.Topic.VISITS)
+    merging.register("rounds", merging.MergeRules(moves=("care.Stop.person",), settle=_merge_stop_outcomes))
     personal_data.register(
         "rounds",
         _("走访和电话名单"),
-        lines=_list_lines,
+        lines=_list_personal_data_rows,
         fates=lambda person: [personal_data.ErasureOutcome(Stop.objects.filter(person=person))],
         erase=lambda person, _by, _now: personal_data.ErasureResult(Stop.objects.filter(person=person).delete()[0]),
         covers=["care.Stop"],

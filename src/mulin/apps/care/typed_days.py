@@ -9,10 +9,10 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.actions.visits import FORGOTTEN, need_one_door, reckon_due
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Visit
-from mulin.apps.care.rules.people import among, identity
+from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
 from mulin.core import gate
 from mulin.core.events import VisitMoved, publish_event
 from mulin.core.records.day_corrections import (
@@ -28,43 +28,48 @@ from mulin.core.refusals import require
 LABELS = {"began_at": _("到达时间"), "ended_at": _("离开时间")}
 
 
-def _save_times(row: Visit, now: datetime) -> None:
+def _validate_and_save_times(row: Visit, now: datetime) -> None:
     began, ended, pair = row.began_at or now, row.ended_at or now, row.pair
     require(began <= ended, _("走的时间比到的时间还早，请检查。"))
-    require(ended - began <= FORGOTTEN, _("%(name)s：一次走访没有这么长，请看看回条。") % {"name": pair.person.name})
+    require(
+        ended - began <= CHECK_OUT_LIMIT, _("%(name)s：一次走访没有这么长，请看看回条。") % {"name": pair.person.name}
+    )
     for one in (pair.person, pair.helper.person):
         require(
             to_local_date(began) <= (one.left_on or date.max), _("%(name)s那时已经不在这里住了。") % {"name": one.name}
         )
-    need_one_door(row, pair.helper_id, began, ended)
+    require_no_overlapping_visit(row, pair.helper_id, began, ended)
     row.save()
-    reckon_due(pair, now)
+    update_next_visit_due(pair, now)
 
 
-def _follow(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_time_correction(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Reverse a corrected visit's hours and have it confirmed again, as the confirmation was of the old times."""
     by, now = writer.by, writer.now
-    require(not among(by, row.pair.person.uuid, row.pair.helper.person.uuid), _("这件事和您自己有关，要请同事来办。"))
+    require(
+        not is_actor_among(by, row.pair.person.uuid, row.pair.helper.person.uuid),
+        _("这件事和您自己有关，要请同事来办。"),
+    )
     if row.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
-        publish_event(VisitMoved(str(row.uuid), by.ref, identity(by), now))
-        row.state, row.recorder, row.confirmer, row.confirmed_at = Visit.State.ENDED, identity(by), "", None
-    _save_times(row, now)
+        publish_event(VisitMoved(str(row.uuid), by.ref, get_actor_uuid(by), now))
+        row.state, row.recorder, row.confirmer, row.confirmed_at = Visit.State.ENDED, get_actor_uuid(by), "", None
+    _validate_and_save_times(row, now)
 
 
-def take_times(row: Visit, times: tuple[datetime, datetime], ref: str, now: datetime) -> None:
+def update_visit_times(row: Visit, times: tuple[datetime, datetime], ref: str, now: datetime) -> None:
     """Set a visit's times to those that its time-bank hours were corrected to."""
     for (name, label), value in zip(LABELS.items(), times, strict=True):
         record_date_correction(row, label, getattr(row, name), value, ref=ref, now=now)
         setattr(row, name, value)
-    _save_times(row, now)
+    _validate_and_save_times(row, now)
 
 
 register(
     Visit,
     CorrectableDateSource(
-        may_correct=lambda row, by: gate.has_permission(by, VERB, row),
+        may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row),
         list_days=lambda row: list_column_dates(row, **LABELS) if row.ended_at else [],
-        follow=_follow,
+        follow=_apply_time_correction,
         note=_("下次走访的日子随之重新计算。已计入的时长整笔冲销，更正后重新核实、审核。"),
         shown_on=attrgetter("pair"),
     ),

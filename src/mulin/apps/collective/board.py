@@ -10,29 +10,41 @@ from typing import Any
 from django.db.models import Case, Exists, OuterRef, Q, Sum, Value, When
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.models import KINDS, OPENING, TERMS, Asset, Books, Contract, Payout, build_terms
+from mulin.apps.collective.models import KINDS, OPENING, TERMS, Asset, Books, Contract, Payout, build_rent_terms
 from mulin.apps.collective.rules import law, rent
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 
-Plain = dict[str, Any]
-FEW = 2  # with fewer neighbours in its own community a lease is compared across the sub-district
-SAID = ("what", "tenant", "insider", "state", "ground", "found", "resolution", "meeting", "revoked", "minutes", "area")
-READ = (
-    *SAID,
+BoardData = dict[str, Any]
+MIN_COMPARABLE_LEASES = 2  # with fewer neighbours in its own community a lease is compared across the sub-district
+SHOWN_FIELDS = (
+    "what",
+    "tenant",
+    "insider",
+    "state",
+    "ground",
+    "found",
+    "resolution",
+    "meeting",
+    "revoked",
+    "minutes",
+    "area",
+)
+LOADED_FIELDS = (
+    *SHOWN_FIELDS,
     *TERMS,
     *("kind", "place_path", "counts_from", "next_due", "why", "arrears", "called_off_on"),
     *("thread__number", "thread__opened_at", "thread__changed_at"),
 )
-OF_AN_ASSET = ("name", "kind", "area", "fen", "where", "state", "keeper", "note")
+ASSET_FIELDS = ("name", "kind", "area", "fen", "where", "state", "keeper", "note")
 Price = tuple[int, str, int]  # a contract's key, its community, its price
 
 
-def account(books: Books, first: date, last: date) -> Plain:
+def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
     """Return a period's opening balance, income and spending by kind, and closing balance."""
     # The balance with which the books began is not income, so it always counts towards the opening balance.
     early = Case(When(Q(day__lt=first) | Q(kind=OPENING), then=Value(1)), default=Value(0))
-    rows = queries.lines(books).filter(day__lte=last).annotate(early=early).values_list("kind", "early")
+    rows = queries.list_money_lines(books).filter(day__lte=last).annotate(early=early).values_list("kind", "early")
     opening, sums = 0, Counter[str]()
     for kind, before, fen in rows.annotate(Sum("fen")).order_by():
         if before:
@@ -44,33 +56,37 @@ def account(books: Books, first: date, last: date) -> Plain:
     return {"opening": opening, "came": came, "went": went, "closing": closing}
 
 
-def prices(rows: Sequence[Contract], today: date) -> dict[str, list[Price]]:
+def load_comparison_prices(rows: Sequence[Contract], today: date) -> dict[str, list[Price]]:
     """Return, by asset kind, the prices of running leases to compare these contracts with, in one query."""
     sized = [row for row in rows if row.kind and row.area]
     if not sized:
         return {}
     running = Counter(row.kind for row in sized if row.earns and row.starts_on <= today <= row.ends_on)
-    rare = {row.kind for row in sized if running[row.kind] <= FEW}
+    rare = {row.kind for row in sized if running[row.kind] <= MIN_COMPARABLE_LEASES}
     near = Q(kind__in=rare) | Q(place_path__startswith=get_community_path(sized[0].place_path))
     others = Contract.objects.filter(near, state=Contract.State.SIGNED, starts_on__lte=today, ends_on__gte=today)
     others = others.exclude(ground=Contract.Ground.HOUSEHOLDS).filter(area__gt=0)
     found: dict[str, list[Price]] = defaultdict(list)
     for key, kind, path, area, *terms in others.values_list("pk", "kind", "place_path", "area", *TERMS):
-        found[kind].append((key, get_community_path(path), rent.price(build_terms(*terms), area, today)))
+        found[kind].append(
+            (key, get_community_path(path), rent.compute_unit_price(build_rent_terms(*terms), area, today))
+        )
     return found
 
 
-def neighbours(row: Contract, known: Mapping[str, list[Price]]) -> list[Price]:
+def list_comparable_prices(row: Contract, known: Mapping[str, list[Price]]) -> list[Price]:
     """Return the prices of other leases of the same kind, from the same community if it has enough."""
     others = [one for one in known.get(row.kind, ()) if one[0] != row.pk] if row.kind and row.area else []
     home = get_community_path(row.place_path)
     near = [one for one in others if one[1] == home]
-    return near if len(near) >= FEW else others
+    return near if len(near) >= MIN_COMPARABLE_LEASES else others
 
 
-def plain(row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Price]], today: date) -> Plain:
+def serialize_lease(
+    row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Price]], today: date
+) -> BoardData:
     """Return a contract as the public board shows it, given its payments and the comparison prices."""
-    others, terms = [one[2] for one in neighbours(row, known)], row.terms
+    others, terms = [one[2] for one in list_comparable_prices(row, known)], row.terms
     optional = {
         "rise_fen": row.rise_fen,
         "arrears": row.arrears,
@@ -79,30 +95,30 @@ def plain(row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Pric
     }
     return {
         **{name: value for name, value in optional.items() if value},
-        **{name: getattr(row, name) for name in (*SAID, "months", "rise", "rise_years", "why")},
+        **{name: getattr(row, name) for name in (*SHOWN_FIELDS, "months", "rise", "rise_years", "why")},
         "number": row.thread.number,
         "starts_on": row.starts_on.isoformat(),
         "ends_on": row.ends_on.isoformat(),
         "counts_from": row.counts_from.isoformat() if row.counts_from else "",
-        "yearly": rent.yearly_on(terms, today),
-        "price": rent.price(terms, row.area, today) if row.area else None,
-        "usual": rent.usual(others),
+        "yearly": rent.compute_yearly_rent(terms, today),
+        "price": rent.compute_unit_price(terms, row.area, today) if row.area else None,
+        "usual": rent.compute_median_price(others),
         "others": len(others),
-        "long": rent.is_long(terms),
-        "too_long": rent.is_too_long(terms),
+        "long": rent.is_long_lease(terms),
+        "too_long": rent.exceeds_legal_term(terms),
         # Unpaid rent becomes public only a month after its due date.
-        "owed": queries.owed(row, paid, rent.public_by(today)),
+        "owed": queries.compute_rent_owed(row, paid, rent.get_public_arrears_cutoff(today)),
         "paid": sum(paid.values()),
         "day": today.isoformat(),
     }
 
 
-def lease(row: Contract, today: date) -> Plain:
+def load_lease_summary(row: Contract, today: date) -> BoardData:
     """Return one contract as the public board shows it, querying its payments and comparison prices."""
-    return plain(row, queries.paid(row), prices([row], today), today)
+    return serialize_lease(row, queries.get_rent_paid(row), load_comparison_prices([row], today), today)
 
 
-def _stays(row: Contract, today: date) -> bool:
+def _is_shown_on_board(row: Contract, today: date) -> bool:
     """Return whether a contract belongs on the public board.
 
     Voiding a contract takes its arrears off the board, so it stays for at least one quarterly statement.
@@ -114,30 +130,30 @@ def _stays(row: Contract, today: date) -> bool:
     return (known or row.called_off_on is not None) and (today - dropped).days <= law.DROPPED_DAYS
 
 
-def leases(books: Books, today: date) -> list[Plain]:
+def list_board_leases(books: Books, today: date) -> list[BoardData]:
     """Return a board's contracts: drafts, running ones, ended ones with rent owed, and recently voided ones."""
     shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
-    found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*READ).order_by("pk")
-    rows = [row for row in found if _stays(row, today)]
-    paid, known = queries.paid_by_thread(books), prices(rows, today)
-    return [plain(row, paid[row.thread_id], known, today) for row in rows]
+    found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*LOADED_FIELDS).order_by("pk")
+    rows = [row for row in found if _is_shown_on_board(row, today)]
+    paid, known = queries.get_rent_paid_by_thread(books), load_comparison_prices(rows, today)
+    return [serialize_lease(row, paid[row.thread_id], known, today) for row in rows]
 
 
-def whole(books: Books, first: date, last: date, today: date) -> Plain:
+def build_board_content(books: Books, first: date, last: date, today: date) -> BoardData:
     """Return a period's accounts together with today's assets, contracts and latest payouts."""
     let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
-    assets = books.assets.annotate(let=Exists(let)).order_by("pk").values(*OF_AN_ASSET, "let", "missing_on")
+    assets = books.assets.annotate(let=Exists(let)).order_by("pk").values(*ASSET_FIELDS, "let", "missing_on")
     payouts = books.payouts.exclude(state=Payout.State.DROPPED).select_related("thread").order_by("-pk")[:3]
     return {
         "day": today.isoformat(),
         "first": first.isoformat(),
         "last": last.isoformat(),
-        **account(books, first, last),
+        **compute_account_summary(books, first, last),
         "assets": [
-            {**{name: one[name] for name in (*OF_AN_ASSET, "let")}, "missing": one["missing_on"] is not None}
+            {**{name: one[name] for name in (*ASSET_FIELDS, "let")}, "missing": one["missing_on"] is not None}
             for one in sorted(assets, key=lambda one: one["state"] == Asset.State.GONE)
         ],
-        "leases": leases(books, today),
+        "leases": list_board_leases(books, today),
         "payouts": [
             {
                 "number": one.thread.number,

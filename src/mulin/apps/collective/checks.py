@@ -6,10 +6,10 @@ import json
 from collections.abc import Iterator
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions.payouts import proof
-from mulin.apps.collective.entry_text import KINDS, TELL
+from mulin.apps.collective.actions.payouts import hash_portions
+from mulin.apps.collective.entry_text import ENTRY_TITLES, KINDS
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, Payout, Stake, Statement
-from mulin.apps.collective.rules.sharing import share_out
+from mulin.apps.collective.rules.sharing import apportion_by_stakes
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry, Money, Thread
@@ -17,9 +17,9 @@ from mulin.core.records.models import Entry, Money, Thread
 MODELS = (Books, Asset, Contract, Amendment, Stake, Payout, Statement)
 
 
-def _compare() -> Iterator[int | Finding]:
+def _verify_collective_rows() -> Iterator[int | Finding]:
     said: dict[str, tuple[str, str]] = {}
-    entries = Entry.objects.filter(thread__kind__in=KINDS, verb__in=TELL).order_by("seq")
+    entries = Entry.objects.filter(thread__kind__in=KINDS, verb__in=ENTRY_TITLES).order_by("seq")
     for number, payload in entries.values_list("thread__number", "payload").iterator():
         said |= {name: (number, digest) for name, digest in json.loads(payload).get("rows", {}).items()}
     for model in MODELS:
@@ -30,19 +30,19 @@ def _compare() -> Iterator[int | Finding]:
             yield 1
     yield from (Finding(number, "台账记着的一条集体资产记录不见了") for number, digest in said.values() if digest)
     for contract in Contract.objects.iterator():
-        if contract.next_due != queries.next_due(contract, queries.paid(contract)):
+        if contract.next_due != queries.find_next_due_date(contract, queries.get_rent_paid(contract)):
             yield Finding(contract.thread.number, "记着的下一个交租日和收到的租金对不上")
     for payout in Payout.objects.iterator():
         portions = list(payout.portions.select_related("stake").order_by("stake"))
-        again = share_out(payout.shared, [one.stake.shares for one in portions]) if portions else []
-        if [one.fen for one in portions] != again or (proof(portions) if portions else "") != payout.proof:
+        again = apportion_by_stakes(payout.shared, [one.stake.shares for one in portions]) if portions else []
+        if [one.fen for one in portions] != again or (hash_portions(portions) if portions else "") != payout.proof:
             yield Finding(payout.thread.number, "各人分到的钱和重新算的不一样")
         net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET)["net"] or 0
         if (-net, sum(one.fen for one in portions if one.unpaid)) != (payout.paid, payout.unpaid):
             yield Finding(payout.thread.number, "记着已发、未发的钱和账上的对不上")
 
 
-def _list_inferred() -> Iterator[Finding]:
+def _list_inferred_approvals() -> Iterator[Finding]:
     """Yield drafts approved by earlier releases, which took any resolution about a draft as consent."""
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb="allowed").order_by("seq")
     latest = {number: json.loads(payload) for number, payload in entries.values_list("thread__number", "payload")}
@@ -55,7 +55,12 @@ def _list_inferred() -> Iterator[Finding]:
                 yield Finding(number, said)
 
 
-def register() -> None:
+def register_checks() -> None:
     checks.register(
-        checks.Check("集体资产", lambda: sum(model.objects.count() for model in MODELS), _compare, _list_inferred)
+        checks.Check(
+            "集体资产",
+            lambda: sum(model.objects.count() for model in MODELS),
+            _verify_collective_rows,
+            _list_inferred_approvals,
+        )
     )

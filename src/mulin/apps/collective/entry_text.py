@@ -8,12 +8,12 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.wording import day, yuan
+from mulin.apps.collective.wording import format_full_date, format_yuan
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
 KINDS = ("books", "contract", "payout", "statement")
-TELL = {
+ENTRY_TITLES = {
     "books_opened": _("开始公开记账"),
     "books_changed": _("改了多久公布一次账"),
     "books_posted": _("一期的账公布过了"),
@@ -62,34 +62,40 @@ UNDECIDED = {
 }
 
 
-def _list_changes(verb: str, fact: Mapping[str, Any]) -> Iterator[str]:
+def _list_change_phrases(verb: str, fact: Mapping[str, Any]) -> Iterator[str]:
     if "order" in fact:
         yield _("第 %(order)s 次变更") % fact
     if "first" in fact:
         remitted = fact["kind"] == rent.REMISSION
         said = _("从%(day)s那一期起共减免 %(sum)s") if remitted else _("从%(day)s那一期起年租金改为 %(sum)s")
-        yield said % {"day": day(fact["first"]), "sum": yuan(fact["fen"])}
+        yield said % {"day": format_full_date(fact["first"]), "sum": format_yuan(fact["fen"])}
     if verb == "arrears_set":
-        yield _("原来记的是 %(was)s，现在是 %(now)s") % {"was": yuan(fact["was"]), "now": yuan(fact["fen"])}
+        yield _("原来记的是 %(was)s，现在是 %(now)s") % {
+            "was": format_yuan(fact["was"]),
+            "now": format_yuan(fact["fen"]),
+        }
     elif "was" in fact:
-        yield _("原来到%(day)s") % {"day": day(fact["was"])}
+        yield _("原来到%(day)s") % {"day": format_full_date(fact["was"])}
     if "ends_on" in fact:
-        yield _("租期到%(day)s") % {"day": day(fact["ends_on"])}
+        yield _("租期到%(day)s") % {"day": format_full_date(fact["ends_on"])}
     if "on" in fact:
-        yield day(fact["on"])
+        yield format_full_date(fact["on"])
     if "unpaid" in fact:
-        yield _("还有 %(sum)s 没有发") % {"sum": yuan(fact["unpaid"])}
+        yield _("还有 %(sum)s 没有发") % {"sum": format_yuan(fact["unpaid"])}
     if verb == "payout_returned":
-        yield yuan(fact["fen"])
+        yield format_yuan(fact["fen"])
 
 
-def describe(line: EntryData) -> str:
+def describe_collective_entry(line: EntryData) -> str:
     """Return a register entry's changes, with old and new values, followed by its reason and resolution."""
     fact = line.payload
     if line.verb == "left_undecided":
         return UNDECIDED[fact["obstacle"]] % fact
-    return " · ".join(filter(None, (*_list_changes(line.verb, fact), fact.get("why"), fact.get("resolution"))))
+    return " · ".join(filter(None, (*_list_change_phrases(line.verb, fact), fact.get("why"), fact.get("resolution"))))
 
 
-def register() -> None:
-    entry_text.register(KINDS, lambda line: (str(TELL[line.verb]), line.payload.get("sha256") or describe(line)))
+def register_entry_text() -> None:
+    entry_text.register(
+        KINDS,
+        lambda line: (str(ENTRY_TITLES[line.verb]), line.payload.get("sha256") or describe_collective_entry(line)),
+    )

@@ -31,12 +31,12 @@ CHOOSE = ("", _("请选择"))
 DUES_OFFERED, PERIODS_OFFERED = 24, 8
 
 
-class RiseField(ParsedTextField):
+class RentIncreaseField(ParsedTextField):
     """A field for a rent increase, read as (hundredths of a percent, interval in years, fen)."""
 
     def read(self, text: str) -> tuple[int, int, int]:
         """Parse a rent increase into (hundredths of a percent, interval in years, fen)."""
-        return measures.any_rise(text)
+        return measures.parse_rent_increase(text)
 
     def describe(self, text: str, value: tuple[int, int, int]) -> str:
         """Return the rent increase in words, or "" if it was typed as the help text shows."""
@@ -48,11 +48,11 @@ class RiseField(ParsedTextField):
         if typed_so or not (value[0] or value[2]):
             return ""
         if value[2]:
-            return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": wording.yuan(value[2])}
+            return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": wording.format_yuan(value[2])}
         return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": costs.format_hundredths(value[0])}
 
 
-class Read(ParsedTextField):
+class CheckedNumberField(ParsedTextField):
     """A field for a reference or account number that a function validates; nothing is echoed back."""
 
     def __init__(self, check: Callable[[str], str], **kwargs: Any) -> None:
@@ -64,7 +64,7 @@ class Read(ParsedTextField):
         return self.check(text)
 
 
-class Bytes(forms.FileField):
+class PhotoOrPdfField(forms.FileField):
     """An upload field for a photo or PDF that cleans to the file's bytes."""
 
     def __init__(self, **kwargs: Any) -> None:
@@ -76,7 +76,7 @@ class Bytes(forms.FileField):
         return file.read() if file else None
 
 
-def _public_number(text: str) -> str:
+def _parse_public_thread_number(text: str) -> str:
     number = parse_register_number(text)
     require(
         Thread.objects.filter(number=number, public=True).exists(),
@@ -85,33 +85,35 @@ def _public_number(text: str) -> str:
     return number
 
 
-def offer(form: forms.Form, name: str, choices: Iterable[tuple[Any, Any]]) -> None:
+def set_field_choices(form: forms.Form, name: str, choices: Iterable[tuple[Any, Any]]) -> None:
     form.fields[name].choices = list(choices)  # type: ignore[attr-defined]
 
 
-def name_due(contract: Contract, due: rent.Due) -> str:
+def format_due_choice(contract: Contract, due: rent.Instalment) -> str:
     """Return a rent due date and its amount as the label of a choice."""
-    day = gettext("旧账欠租") if due.day == queries.arrears_day(contract) else wording.day(due.day)
-    return f"{day} {wording.yuan(due.fen)}"
+    day = (
+        gettext("旧账欠租") if due.day == queries.get_arrears_due_date(contract) else wording.format_full_date(due.day)
+    )
+    return f"{day} {wording.format_yuan(due.fen)}"
 
 
-class Press(forms.Form):
+class EmptyForm(forms.Form):
     """A form without fields, for a plain button."""
 
 
-class Once(forms.Form):
+class TokenForm(forms.Form):
     """A base form with a token that makes a repeated submission harmless."""
 
     key = TokenField()
 
 
-class WhyForm(Once):
+class PublicReasonForm(TokenForm):
     """A form that asks for a reason, which is made public."""
 
     why = forms.CharField(label=_("原因（公开）"), max_length=120)
 
 
-class MonthsForm(Once):
+class PostingIntervalForm(TokenForm):
     """A form to choose whether accounts are posted monthly or quarterly."""
 
     months = forms.TypedChoiceField(
@@ -119,7 +121,7 @@ class MonthsForm(Once):
     )
 
 
-class BooksForm(PlaceChoicesMixin):
+class OpenBooksForm(PlaceChoicesMixin):
     """A form naming the group whose books are to be opened."""
 
     kind = forms.ChoiceField(
@@ -131,7 +133,7 @@ class BooksForm(PlaceChoicesMixin):
     name = forms.CharField(label=_("组织名称"), max_length=80, help_text=_("已经登记过的，照登记的名字写"))
 
 
-class RuleForm(Once):
+class LocalRuleForm(TokenForm):
     """A form for the local thresholds: small contracts, large sums and the objection period."""
 
     starts_on = DayField(label=_("起始日期"), initial=timezone.localdate)
@@ -147,7 +149,7 @@ class RuleForm(Once):
         return self.cleaned_data["small_fen"] or 0
 
 
-class AssetForm(Once):
+class AssetForm(TokenForm):
     """A form to add an asset, or to correct the one with the same code or name."""
 
     name = forms.CharField(label=_("名称"), max_length=80, help_text=_("已有的资产，写了的项照新的改"))
@@ -159,7 +161,7 @@ class AssetForm(Once):
     keeper = forms.CharField(label=_("保管人"), max_length=40, required=False)
 
 
-class OfAssets(Once):
+class AssetSelectionForm(TokenForm):
     """A base form with checkboxes for selecting assets."""
 
     assets = forms.ModelMultipleChoiceField(
@@ -173,7 +175,7 @@ class OfAssets(Once):
         field.label_from_instance = lambda row: f"{row.code} {row.name}".strip()
 
 
-class StateForm(OfAssets):
+class AssetStateForm(AssetSelectionForm):
     """A form to record the current state of the selected assets."""
 
     state = forms.ChoiceField(
@@ -182,7 +184,7 @@ class StateForm(OfAssets):
     note = forms.CharField(label=_("说明（公开）"), max_length=200, required=False)
 
 
-class TermsForm(OfAssets):
+class ContractTermsForm(AssetSelectionForm):
     """A form for a contract's assets, tenant, dates and rent."""
 
     tenant = forms.CharField(label=_("承租方"), max_length=80, help_text=_("照合同上写，会公开"))
@@ -191,13 +193,15 @@ class TermsForm(OfAssets):
     ends_on = DayField(label=_("到期日期"))
     yearly = AmountField(label=_("首年租金（元）"))
     months = forms.TypedChoiceField(label=_("付款周期"), coerce=int, choices=Contract.MONTHS)
-    rise = RiseField(label=_("租金递增"), required=False, help_text=_("像 每年3%、每3年5% 或 每年500元；不涨就空着"))
+    rise = RentIncreaseField(
+        label=_("租金递增"), required=False, help_text=_("像 每年3%、每3年5% 或 每年500元；不涨就空着")
+    )
     found = forms.ChoiceField(label=_("招租方式"), choices=[CHOOSE, *Contract.Found.choices])
 
     def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
         super().__init__(*args, assets=books.assets.exclude(state=Asset.State.GONE), **kwargs)
         names = dict.fromkeys(one.holder_name for one in list_office_holders(books.group, timezone.localdate()))
-        offer(self, "insider", [("", _("都不是")), *((name, name) for name in names)])
+        set_field_choices(self, "insider", [("", _("都不是")), *((name, name) for name in names)])
 
     def contract(self) -> Contract:
         """Build an unsaved contract from the cleaned data."""
@@ -208,13 +212,13 @@ class TermsForm(OfAssets):
         return Contract(**{"yearly": 0, **given}, rise=rise, rise_years=years, rise_fen=rise_fen)
 
 
-class DraftForm(TermsForm):
+class DraftContractForm(ContractTermsForm):
     """A form to draft a new lease."""
 
-    because = Read(_public_number, label=_("相关会议或事项的编号"), required=False)
+    because = CheckedNumberField(_parse_public_thread_number, label=_("相关会议或事项的编号"), required=False)
 
 
-class EarlierForm(TermsForm):
+class ExistingContractForm(ContractTermsForm):
     """A form for a contract signed before the books were opened, or a household land contract."""
 
     ground = forms.ChoiceField(label=_("合同类型"), choices=Contract.Ground.choices[2:])
@@ -234,23 +238,23 @@ class EarlierForm(TermsForm):
         return said
 
 
-class ProposeForm(Once):
+class ProposeForm(TokenForm):
     """A form to choose the type of meeting that decides a draft."""
 
     procedure = forms.ChoiceField(label=_("会议类型"), help_text=_("材料从现在起就公开，谁都能看"))
 
     def __init__(self, *args: Any, codes: Iterable[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "procedure", ((code, SHIPPED[code].name) for code in codes))
+        set_field_choices(self, "procedure", ((code, SHIPPED[code].name) for code in codes))
 
 
-class PaperForm(Once):
+class SignedCopyForm(TokenForm):
     """A form to upload the signed copy of a contract."""
 
-    paper = Bytes(label=_("合同原件"), help_text=_("照片或 PDF，只有工作人员能看"))
+    paper = PhotoOrPdfField(label=_("合同原件"), help_text=_("照片或 PDF，只有工作人员能看"))
 
 
-class SignForm(PaperForm):
+class SignForm(SignedCopyForm):
     """A form for a contract's signing and start dates and, for a small contract, the board minutes."""
 
     signed_on = DayField(label=_("签订日期"), initial=timezone.localdate)
@@ -265,20 +269,24 @@ class SignForm(PaperForm):
             del self.fields[name]
 
 
-class PaidForm(Once):
+class PaymentForm(TokenForm):
     """A base form for a payment's date and receipt."""
 
     on = DayField(label=_("收支的日期"), initial=timezone.localdate)
-    receipt = Bytes(label=_("票据"), required=False, help_text=_("照片或 PDF，会公开。先遮住账号、身份证号和电话。"))
+    receipt = PhotoOrPdfField(
+        label=_("票据"), required=False, help_text=_("照片或 PDF，会公开。先遮住账号、身份证号和电话。")
+    )
 
 
-class SharedForm(PaidForm):
+class PayoutPaymentForm(PaymentForm):
     """A form to record a payout's payment to all members."""
 
-    receipt = Bytes(label=_("票据"), required=False, help_text=_("会公开：只传银行的总回单，不要传有各人金额的单子。"))
+    receipt = PhotoOrPdfField(
+        label=_("票据"), required=False, help_text=_("会公开：只传银行的总回单，不要传有各人金额的单子。")
+    )
 
 
-class RentForm(PaidForm):
+class RentForm(PaymentForm):
     """A form to record rent received against a due date."""
 
     due = forms.TypedChoiceField(label=_("租金期次"), coerce=date.fromisoformat)
@@ -291,12 +299,17 @@ class RentForm(PaidForm):
 
     def __init__(self, *args: Any, contract: Contract, paid: dict[date, int], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.left = {one.day: one for one in islice(rent.unpaid(queries.dues(contract), paid), DUES_OFFERED)}
-        offered = {day.isoformat(): name_due(contract, one) for day, one in self.left.items()}
-        offer(self, "through", [("", _("只交这一期")), *islice(offered.items(), 1, None)])
+        self.left = {
+            one.day: one
+            for one in islice(
+                rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid), DUES_OFFERED
+            )
+        }
+        offered = {day.isoformat(): format_due_choice(contract, one) for day, one in self.left.items()}
+        set_field_choices(self, "through", [("", _("只交这一期")), *islice(offered.items(), 1, None)])
         sent = self.data.get("due")  # paid since the page was opened: the action says so
-        offered |= {str(day): wording.day(day) for day in paid if str(day) == sent and sent not in offered}
-        offer(self, "due", offered.items())
+        offered |= {str(day): wording.format_full_date(day) for day in paid if str(day) == sent and sent not in offered}
+        set_field_choices(self, "due", offered.items())
 
     def clean(self) -> dict[str, Any]:
         """Default an empty amount to the unpaid rent of the chosen periods."""
@@ -307,33 +320,33 @@ class RentForm(PaidForm):
         return said
 
 
-class EndForm(WhyForm):
+class TerminateContractForm(PublicReasonForm):
     """A form to end a contract early."""
 
     on = DayField(label=_("终止日期"))
 
 
-class CallOffForm(WhyForm):
+class CancelContractForm(PublicReasonForm):
     """A form to cancel a contract before its start date."""
 
     on = DayField(label=_("解除日期"), initial=timezone.localdate)
 
 
-class RefundForm(PaidForm, WhyForm):
+class RefundForm(PaymentForm, PublicReasonForm):
     """A form to record a refund of rent."""
 
     fen = AmountField(label=_("金额（元）"))
     field_order = ("fen", "on", "why")
 
 
-class ArrearsForm(WhyForm):
+class ArrearsForm(PublicReasonForm):
     """A form for the arrears carried over from the old books."""
 
     fen = AmountField(label=_("旧账上的欠租（元）"), allow_zero=True, help_text=_("不包括已经记在这里的各期"))
     field_order = ("fen",)
 
 
-class RemissionForm(WhyForm):
+class RemissionForm(PublicReasonForm):
     """A form for the rent that a meeting is asked to waive."""
 
     first = forms.TypedChoiceField(label=_("从哪一期起"), coerce=date.fromisoformat)
@@ -343,7 +356,11 @@ class RemissionForm(WhyForm):
     def __init__(self, *args: Any, contract: Contract, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["first"].initial = str(contract.next_due or "")
-        offer(self, "first", ((str(one.day), name_due(contract, one)) for one in queries.dues(contract)))
+        set_field_choices(
+            self,
+            "first",
+            ((str(one.day), format_due_choice(contract, one)) for one in queries.list_contract_instalments(contract)),
+        )
 
 
 class ChangedTermsForm(RemissionForm):
@@ -354,7 +371,7 @@ class ChangedTermsForm(RemissionForm):
     ends_on = DayField(label=_("新的到期日期"), required=False, help_text=_("不改就空着"))
 
 
-class PlanForm(Once):
+class PayoutPlanForm(TokenForm):
     """A form to plan a payout to members."""
 
     title = forms.CharField(label=_("名称"), max_length=60, help_text=_("像“2026 年度收益分配”"))
@@ -380,19 +397,21 @@ class PeriodForm(forms.Form):
         today = timezone.localdate()
         self.periods = {}
         for back in range(PERIODS_OFFERED):
-            first, last = rent.period(rent.add_months(today, -back * books.months), books.months)
+            first, last = rent.get_accounting_period(rent.add_months(today, -back * books.months), books.months)
             self.periods[first.isoformat()] = first, min(last, today)
-        owed = rent.period(min(books.next_on, today), books.months)
+        owed = rent.get_accounting_period(min(books.next_on, today), books.months)
         # The oldest unposted period is always offered, however far back it lies.
         self.periods.setdefault(owed[0].isoformat(), owed)
         kwargs["initial"] = {"period": owed[0].isoformat()}
         super().__init__(*args, **kwargs)
-        offer(self, "period", ((name, wording.span(*days)) for name, days in self.periods.items()))
+        set_field_choices(
+            self, "period", ((name, wording.format_date_range(*days)) for name, days in self.periods.items())
+        )
 
 
-class PostForm(Once):
+class StatementPostingForm(TokenForm):
     """A form to record when and where a statement was posted, with a photo."""
 
-    photo = Bytes(label=_("张贴照片"))
+    photo = PhotoOrPdfField(label=_("张贴照片"))
     on = DayField(label=_("张贴日期"), initial=timezone.localdate)
     where = forms.CharField(label=_("张贴地点"), max_length=80)

@@ -18,7 +18,7 @@ from mulin.core.people.models import Person
 
 
 @dataclass(frozen=True)
-class Payment:
+class HouseholdPayment:
     """One household's part of a payout. A member without a household is paid individually."""
 
     payee: Stake
@@ -37,17 +37,17 @@ class Payment:
     @property
     def title(self) -> str:
         """Return the payee's name with the address or household number."""
-        return f"{self.payee.name} {describe_home(self.payee)}".strip()
+        return f"{self.payee.name} {describe_member_home(self.payee)}".strip()
 
 
-def describe_home(stake: Stake) -> str:
+def describe_member_home(stake: Stake) -> str:
     """Return a member's address or household number, to tell namesakes apart."""
     if stake.person:
         return str(stake.person.place.title)
     return _("户号 %(household)s") % {"household": stake.household} if stake.household else ""
 
 
-def find_payees(books: Books) -> dict[str, Stake]:
+def get_household_payees(books: Books) -> dict[str, Stake]:
     """Return each household's payee; one who died or left is replaced by the next member with an account."""
     rows = books.stakes.filter(ends_on=None, kind=Stake.Kind.MEMBER).exclude(household="")
     ranked = sorted(rows.select_related("person__place"), key=lambda row: (not row.payee, not row.account, row.pk))
@@ -55,29 +55,29 @@ def find_payees(books: Books) -> dict[str, Stake]:
     return {row.household: row for row in reversed(ranked)}
 
 
-def group_portions(row: Payout, portions: Iterable[Portion]) -> list[Payment]:
+def group_portions_by_household(row: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
     """Group portions into household payments, omitting the collective's own, which stays in the account."""
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
     for one in portions:
         if one.stake.kind != Stake.Kind.COLLECTIVE and one.fen:
             groups[one.stake.household or str(one.stake.uuid), one.unpaid].append(one)
-    payees = find_payees(row.books) if any(some[0].stake.household for some in groups.values()) else {}
-    return [Payment(payees.get(some[0].stake.household, some[0].stake), some) for some in groups.values()]
+    payees = get_household_payees(row.books) if any(some[0].stake.household for some in groups.values()) else {}
+    return [HouseholdPayment(payees.get(some[0].stake.household, some[0].stake), some) for some in groups.values()]
 
 
-def list_payments(row: Payout) -> list[Payment]:
+def list_household_payments(row: Payout) -> list[HouseholdPayment]:
     """Return all household payments of a decided payout plan, in member list order."""
-    return group_portions(row, row.portions.select_related("stake__person__place").order_by("stake"))
+    return group_portions_by_household(row, row.portions.select_related("stake__person__place").order_by("stake"))
 
 
-def select_open(row: Payout, payments: Sequence[Payment]) -> list[Payment]:
+def filter_outstanding_payments(row: Payout, payments: Sequence[HouseholdPayment]) -> list[HouseholdPayment]:
     """Return the payments of a plan that are still to be made."""
     if row.state != Payout.State.DECIDED:
         return []
     return [one for one in payments if one.portions[0].unpaid or not row.unpaid]
 
 
-def list_left_out(books: Books, day: date) -> list[tuple[Stake, str]]:
+def list_excluded_members(books: Books, day: date) -> list[tuple[Stake, str]]:
     """Return the current or recent members who get nothing by the stakes on a day, each with the reason."""
     rows = list(books.stakes.exclude(kind=Stake.Kind.COLLECTIVE).select_related("person__place").order_by("pk"))
     holding = [row for row in rows if row.starts_on <= day <= (row.ends_on or day)]
@@ -87,34 +87,38 @@ def list_left_out(books: Books, day: date) -> list[tuple[Stake, str]]:
         if (row.person_id, row.name, row.household) in known or row.ended == law.CHANGED:
             continue
         if row.starts_on > day:
-            found.append((row, _("%(day)s起才是成员") % {"day": wording.day(row.starts_on)}))
+            found.append((row, _("%(day)s起才是成员") % {"day": wording.format_full_date(row.starts_on)}))
         elif row.ends_on and row.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
-            found.append((row, _("成员身份已于%(day)s终止") % {"day": wording.day(row.ends_on)}))
+            found.append((row, _("成员身份已于%(day)s终止") % {"day": wording.format_full_date(row.ends_on)}))
     return found
 
 
-def find_unlisted(books: Books) -> QuerySet[Person]:
+def list_non_member_residents(books: Books) -> QuerySet[Person]:
     """Return the residents of a collective's place who were never on its member list."""
     listed = Stake.objects.filter(books=books, person=OuterRef("pk"))
     return Person.objects.filter(~Exists(listed), place_path__startswith=books.place_path, left_on=None)
 
 
-def summarise_left_out(books: Books, day: date) -> str:
+def describe_payout_exclusions(books: Books, day: date) -> str:
     """Return a public sentence that counts, without names, the people left out of a payout."""
-    facts = {"members": len(list_left_out(books, day)), "residents": find_unlisted(books).count()}
+    facts = {"members": len(list_excluded_members(books, day)), "residents": list_non_member_residents(books).count()}
     if not any(facts.values()):
         return _("成员名册上的人都参加分配，本村居民都在名册上。")
     return _("不参加分配的：名册上 %(members)s 人，不在名册上的本村居民 %(residents)s 人。名单在服务台查阅。") % facts
 
 
-def describe_own_shares(books: Books, day: date) -> str:
+def describe_collective_shares(books: Books, day: date) -> str:
     """Return a sentence about the shares that the collective itself holds, or "" if it holds none."""
-    own = queries.on(books.stakes.filter(kind=Stake.Kind.COLLECTIVE), day).aggregate(shares=Sum("shares"))["shares"]
-    return _("集体股 %(shares)s也参加分配，分得的留在账上。") % {"shares": wording.shares(int(own))} if own else ""
+    own = queries.filter_stakes_held_on(books.stakes.filter(kind=Stake.Kind.COLLECTIVE), day).aggregate(
+        shares=Sum("shares")
+    )["shares"]
+    return (
+        _("集体股 %(shares)s也参加分配，分得的留在账上。") % {"shares": wording.format_shares(int(own))} if own else ""
+    )
 
 
-def share_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
+def are_in_same_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
     """Return whether a collective's member list puts two members in one household on a day."""
-    rows = queries.on(Stake.objects.filter(books__group__uuid=group), day).exclude(household="")
+    rows = queries.filter_stakes_held_on(Stake.objects.filter(books__group__uuid=group), day).exclude(household="")
     first, second = (Q(person=who.person) if who.person else Q(person=None, name=who.name) for who in (one, other))
     return rows.filter(first, household__in=rows.filter(second).values("household")).exists()

@@ -11,9 +11,9 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import wording
-from mulin.apps.collective.actions.members import account_number
-from mulin.apps.collective.forms import CHOOSE, Once, Read, SharedForm, offer
-from mulin.apps.collective.households import Payment
+from mulin.apps.collective.actions.members import parse_bank_account
+from mulin.apps.collective.forms import CHOOSE, CheckedNumberField, PayoutPaymentForm, TokenForm, set_field_choices
+from mulin.apps.collective.households import HouseholdPayment
 from mulin.apps.collective.models import Stake
 from mulin.apps.collective.rules import law, measures
 from mulin.core import typed
@@ -27,29 +27,33 @@ class SharesField(ParsedTextField):
 
     def read(self, text: str) -> int:
         """Parse a number of shares into hundredths of a share."""
-        return measures.stake(text)
+        return measures.parse_shares(text)
 
     def describe(self, text: str, value: int) -> str:
         """Return the shares in digits, or "" if they were typed in digits."""
         return (
-            "" if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", typed.normalize_input(text)) else wording.shares(value)
+            ""
+            if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", typed.normalize_input(text))
+            else wording.format_shares(value)
         )
 
 
-class AccountForm(Once):
+class BankAccountForm(TokenForm):
     """A form for the bank account that receives a member's payouts."""
 
-    account = Read(account_number, label=_("银行账号"), required=False, help_text=_("只用在给银行的文件里"))
+    account = CheckedNumberField(
+        parse_bank_account, label=_("银行账号"), required=False, help_text=_("只用在给银行的文件里")
+    )
 
 
-class SharesForm(Once):
+class SharesForm(TokenForm):
     """A form for a member's shares and the basis for them."""
 
     shares = SharesField(label=_("份额（股）"))
     why = forms.CharField(label=_("依据"), max_length=120, help_text=_("像“出生，2026 年成员大会确认”"))
 
 
-class MemberForm(AccountForm, SharesForm):
+class MemberForm(BankAccountForm, SharesForm):
     """A form to add a member to a collective."""
 
     who = forms.CharField(label=_("姓名、门牌或卡号"), max_length=300)
@@ -63,48 +67,50 @@ class MemberForm(AccountForm, SharesForm):
     field_order = ("who", "outside", "birth_year", "household", "kind", "shares", "starts_on", "why")
 
 
-class LeaveForm(Once):
+class EndMembershipForm(TokenForm):
     """A form to end a membership. Unlawful reasons are offered too, so that choosing one explains the law."""
 
-    reason = forms.ChoiceField(label=_("原因"), choices=[CHOOSE, *law.ENDS.items(), *law.NO_ENDS.items()])
+    reason = forms.ChoiceField(
+        label=_("原因"), choices=[CHOOSE, *law.LAWFUL_END_REASONS.items(), *law.UNLAWFUL_END_REASONS.items()]
+    )
     why = forms.CharField(label=_("依据"), max_length=120, required=False)
     on = DayField(label=_("终止日期"), initial=timezone.localdate)
 
 
-class HouseholdForm(Once):
+class HouseholdForm(TokenForm):
     """A form to set a member's household number."""
 
     household = forms.CharField(label=_("户号"), max_length=40, required=False, help_text=HOUSEHOLD_HELP)
 
 
-class KeptForm(Once):
+class KeepStakeInHouseholdForm(TokenForm):
     """A form to record a member's death where the household keeps the stake."""
 
     on = DayField(label=_("去世日期"), initial=timezone.localdate)
     why = forms.CharField(label=_("依据"), max_length=120, help_text=_("像“死亡证明，章程第 12 条”"))
 
 
-def _name_payments(payments: Sequence[Payment]) -> list[tuple[str, str]]:
-    return [(one.key, f"{one.title} · {wording.yuan(one.fen)}") for one in payments]
+def _build_payment_choices(payments: Sequence[HouseholdPayment]) -> list[tuple[str, str]]:
+    return [(one.key, f"{one.title} · {wording.format_yuan(one.fen)}") for one in payments]
 
 
-class PartlyPaidForm(SharedForm):
+class PartlyPaidForm(PayoutPaymentForm):
     """A form to record a payout's payment that some households did not receive."""
 
     without = forms.MultipleChoiceField(label=_("这次没有发到的户"), widget=forms.CheckboxSelectMultiple)
 
-    def __init__(self, *args: Any, payments: Sequence[Payment], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, payments: Sequence[HouseholdPayment], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "without", _name_payments(payments))
+        set_field_choices(self, "without", _build_payment_choices(payments))
 
 
-class ReturnForm(Once):
+class ReturnedPaymentsForm(TokenForm):
     """A form to record household payments that came back."""
 
     on = DayField(label=_("退回日期"), initial=timezone.localdate)
     why = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("像“账号有误，银行退回”；不要写姓名"))
     payments = forms.MultipleChoiceField(label=_("退回的户"), widget=forms.CheckboxSelectMultiple)
 
-    def __init__(self, *args: Any, payments: Sequence[Payment], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, payments: Sequence[HouseholdPayment], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "payments", _name_payments(payments))
+        set_field_choices(self, "payments", _build_payment_choices(payments))

@@ -27,67 +27,79 @@ PROCEDURES = {
 }
 
 
-def find_subject(row: Draft) -> str:
+def get_motion_subject(row: Draft) -> str:
     """Return a draft's key in `PROCEDURES`. Delegates may not distribute land compensation (article 28)."""
     if not row.books.has_members:
         return OWNERS
     return "members_only" if isinstance(row, Payout) and row.source == Payout.Source.COMPENSATION else "collective"
 
 
-def list_procedures(row: Draft) -> tuple[str, ...]:
+def list_deciding_procedures(row: Draft) -> tuple[str, ...]:
     """Return the codes of the meeting procedures that may decide a draft."""
-    return PROCEDURES[find_subject(row)]
+    return PROCEDURES[get_motion_subject(row)]
 
 
-def _day(day: date) -> str:
+def _format_chinese_date(day: date) -> str:
     return f"{day.year}年{day.month}月{day.day}日"
 
 
-def _yuan(fen: int) -> str:
+def _format_chinese_amount(fen: int) -> str:
     return f"{costs.format_hundredths(fen)}元"
 
 
-def _word_lease(row: Contract) -> str:
+def _format_lease_motion(row: Contract) -> str:
     with translation.override("zh-hans"):
         months = str(row.get_months_display())
-    rise = _yuan(row.rise_fen) if row.rise_fen else f"{costs.format_hundredths(row.rise)}%" if row.rise else ""
+    rise = (
+        _format_chinese_amount(row.rise_fen)
+        if row.rise_fen
+        else f"{costs.format_hundredths(row.rise)}%"
+        if row.rise
+        else ""
+    )
     rises = f"，每{row.rise_years}年涨{rise}" if rise else ""
-    term = f"{_day(row.starts_on)}至{_day(row.ends_on)}"
-    return f"同意把{row.what}租给{row.tenant}：{term}，首年租金{_yuan(row.yearly)}，{months}{rises}"
+    term = f"{_format_chinese_date(row.starts_on)}至{_format_chinese_date(row.ends_on)}"
+    return f"同意把{row.what}租给{row.tenant}：{term}，首年租金{_format_chinese_amount(row.yearly)}，{months}{rises}"
 
 
-def _word_plan(row: Payout) -> str:
+def _format_payout_motion(row: Payout) -> str:
     funds = (("公积金", row.reserve), ("公益金", row.welfare))
-    aside = "".join(f"先提{name}{_yuan(fen)}，" for name, fen in funds if fen)
+    aside = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
     source = "土地补偿费" if row.source else "收益"
-    return f"同意“{row.title}”：{source}{_yuan(row.fen)}，{aside}按表决当天的份额分配{_yuan(row.shared)}"
+    return f"同意“{row.title}”：{source}{_format_chinese_amount(row.fen)}，{aside}按表决当天的份额分配{_format_chinese_amount(row.shared)}"
 
 
-def _word_amendment(row: Amendment) -> str:
-    lease, since = f"{row.contract.tenant}租用{row.contract.what}", f"从{_day(row.first)}那一期起" if row.first else ""
-    if row.first == queries.arrears_day(row.contract):
+def _format_amendment_motion(row: Amendment) -> str:
+    lease, since = (
+        f"{row.contract.tenant}租用{row.contract.what}",
+        f"从{_format_chinese_date(row.first)}那一期起" if row.first else "",
+    )
+    if row.first == queries.get_arrears_due_date(row.contract):
         since = "从旧账欠租起"
     if row.kind == Amendment.Kind.REMISSION:
-        return f"同意减免{lease}的租金：{since}共减免{_yuan(row.fen)}"
-    parts = [since and f"{since}年租金改为{_yuan(row.fen)}", f"租期改到{_day(row.ends_on)}" if row.ends_on else ""]
+        return f"同意减免{lease}的租金：{since}共减免{_format_chinese_amount(row.fen)}"
+    parts = [
+        since and f"{since}年租金改为{_format_chinese_amount(row.fen)}",
+        f"租期改到{_format_chinese_date(row.ends_on)}" if row.ends_on else "",
+    ]
     return f"同意变更{lease}的合同：{'，'.join(filter(None, parts))}"
 
 
-def word_motion(row: Draft) -> str:
+def format_draft_motion(row: Draft) -> str:
     """Return the motion text for a draft, always in Chinese because it is stored."""
     if isinstance(row, Amendment):
-        text = f"{_word_amendment(row)}（{row.thread.number} 第{row.order}次变更）。"
+        text = f"{_format_amendment_motion(row)}（{row.thread.number} 第{row.order}次变更）。"
     else:
-        text = f"{_word_lease(row) if isinstance(row, Contract) else _word_plan(row)}（{row.thread.number}）。"
+        text = f"{_format_lease_motion(row) if isinstance(row, Contract) else _format_payout_motion(row)}（{row.thread.number}）。"
     return " ".join(text.split())
 
 
-def is_own_motion(row: Draft, text: str) -> bool:
+def matches_draft_motion(row: Draft, text: str) -> bool:
     """Return whether a resolution's text equals a draft's motion, ignoring whitespace."""
-    return "".join(text.split()) == "".join(word_motion(row).split())
+    return "".join(text.split()) == "".join(format_draft_motion(row).split())
 
 
-def find_waiting(number: str) -> Draft | None:
+def find_undecided_draft(number: str) -> Draft | None:
     """Return the payout, contract or amendment on a thread that awaits a resolution, or None."""
     return (
         Payout.objects.filter(thread__number=number, state="draft", in_force_on=None).first()
@@ -96,8 +108,8 @@ def find_waiting(number: str) -> Draft | None:
     )
 
 
-def _describe(number: str) -> drafts.DraftProposal | None:
-    row = find_waiting(number)
+def _build_meeting_draft(number: str) -> drafts.DraftProposal | None:
+    row = find_undecided_draft(number)
     if row is None:
         return None
     if isinstance(row, Payout):
@@ -106,10 +118,10 @@ def _describe(number: str) -> drafts.DraftProposal | None:
         duty, due = f"签订{row.what}的合同", row.starts_on
     else:
         duty, due = f"把{row.contract.what}合同的变更书面告知承租方", date.min
-    return drafts.DraftProposal(word_motion(row), find_subject(row), duty, due)
+    return drafts.DraftProposal(format_draft_motion(row), get_motion_subject(row), duty, due)
 
 
-def _follow(resolution: str) -> drafts.DraftNextStep | None:
+def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
     if plan := Payout.objects.filter(resolution=resolution, state="decided").first():
         href = reverse("collective:payout", args=[plan.thread.number])
         return drafts.DraftNextStep(_("发放收益"), href, _("每户的金额已算好，请导出签收单或银行文件，发放后登记。"))
@@ -119,6 +131,6 @@ def _follow(resolution: str) -> drafts.DraftNextStep | None:
     return None
 
 
-def register() -> None:
+def register_draft_source() -> None:
     """Register draft contracts, amendments and payouts as a source of motions for meetings."""
-    drafts.register("collective", drafts.DraftSource(_describe, _follow))
+    drafts.register("collective", drafts.DraftSource(_build_meeting_draft, _find_step_after_resolution))

@@ -17,7 +17,7 @@ from mulin.core.records import figures
 from mulin.core.records.models import Money
 
 
-def _accounts(span: news.NewsPeriod) -> Iterator[news.Story]:
+def _list_account_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield a story on the latest accounts that each group posted in a time span."""
     rows = Statement.objects.filter(
         kind=Statement.Kind.ACCOUNT,
@@ -28,13 +28,17 @@ def _accounts(span: news.NewsPeriod) -> Iterator[news.Story]:
     )
     for row in {row.books_id: row for row in rows.select_related("thread").order_by("last", "pk")}.values():
         board, number = json.loads(row.content), row.thread.number
-        came, went = (wording.yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
-        said = f"{wording.span(row.first, row.last)}，收入 {came}，支出 {went}，还剩 {wording.yuan(board['closing'])}。"
+        came, went = (wording.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
+        said = f"{wording.format_date_range(row.first, row.last)}，收入 {came}，支出 {went}，还剩 {wording.format_yuan(board['closing'])}。"
         yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,
             title=f"{row.thread.holder}公布账目",
-            text=(said, *(text for _number, text in wording.payouts(board)[:1]), f"每一笔都贴在{row.where}。"),
+            text=(
+                said,
+                *(text for _number, text in wording.describe_recent_payouts(board)[:1]),
+                f"每一笔都贴在{row.where}。",
+            ),
             weight=4,
             place_path=row.thread.place_path,
             number=number,
@@ -42,7 +46,7 @@ def _accounts(span: news.NewsPeriod) -> Iterator[news.Story]:
         )
 
 
-def _income(path: str, first: date, last: date) -> int:
+def _compute_income_in_yuan(path: str, first: date, last: date) -> int:
     rows = Money.objects.filter(thread__kind__in=queries.THREADS, thread__place_path__startswith=path, incoming=True)
     return (
         int(
@@ -53,7 +57,9 @@ def _income(path: str, first: date, last: date) -> int:
     )
 
 
-def register() -> None:
+def register_news() -> None:
     """Register the story on posted accounts and the income figure with the newspaper."""
-    news.register("collective", _accounts)
-    figures.register(figures.QuotableFigure("collective.income", _("集体和业主共有的收入（元）"), _income))
+    news.register("collective", _list_account_stories)
+    figures.register(
+        figures.QuotableFigure("collective.income", _("集体和业主共有的收入（元）"), _compute_income_in_yuan)
+    )

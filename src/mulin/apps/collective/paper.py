@@ -19,10 +19,12 @@ from mulin.core.records.models import Money
 from mulin.engines import typeset
 from mulin.engines.typeset import Column, Heading, Paragraph, Table
 
-ACROSS = 3  # members in a row of the list
+MEMBERS_PER_ROW = 3  # members in a row of the list
 
 
-def _sheet(row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **more: Any) -> typeset.Record:
+def _build_document(
+    row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **more: Any
+) -> typeset.Record:
     return typeset.Record(
         community=row.books.group.title,
         title=title,
@@ -36,23 +38,25 @@ def _sheet(row: Statement | Payout, title: str, blocks: list[typeset.Block], day
     )
 
 
-def _wall(row: Statement, blocks: list[typeset.Block], day: date, link: str, standing: str) -> typeset.Record:
+def _build_wall_notice(
+    row: Statement, blocks: list[typeset.Block], day: date, link: str, standing: str
+) -> typeset.Record:
     said = _("有疑问或者异议，请在贴出后 %(n)s 天内到服务台说，或者扫码，报编号 %(number)s。会给您回执，限期答复。")
     asking = said % {"n": LocalRule.get_in_force(row.posted_on or day).objection_days, "number": row.thread.number}
     blocks = [*blocks, typeset.Framed(asking), typeset.Signing([_("经手人"), _("监督人")])]
     more = {"link": link, "scan": _("扫码核对"), "standing": standing, "proof": f"SHA-256 {row.sha256}"}
-    return _sheet(row, row.get_kind_display(), blocks, day, **more)
+    return _build_document(row, row.get_kind_display(), blocks, day, **more)
 
 
-def _lines(rows: Iterable[Money]) -> Table:
+def _build_money_lines_table(rows: Iterable[Money]) -> Table:
     columns = [Column(_("日期"), 5), Column(_("是什么钱"), 10), Column(_("金额"), 5, "right"), Column(_("票据"), 2)]
     return Table(
         columns,
         [
             [
-                wording.day(row.day),
+                wording.format_full_date(row.day),
                 f"{_('冲销') if row.counters_id else KINDS[row.kind].title} · {row.what}".rstrip(" ·"),
-                wording.yuan(row.fen if row.incoming else -row.fen),
+                wording.format_yuan(row.fen if row.incoming else -row.fen),
                 _("有") if row.receipt else "",
             ]
             for row in rows
@@ -60,12 +64,12 @@ def _lines(rows: Iterable[Money]) -> Table:
     )
 
 
-def _sums(board: wording.Plain) -> Table:
-    return Table([Column(_("是什么钱"), 2), Column(_("金额"), 1, "right")], wording.sums(board))
+def _build_totals_table(board: wording.BoardData) -> Table:
+    return Table([Column(_("是什么钱"), 2), Column(_("金额"), 1, "right")], wording.list_account_totals(board))
 
 
-def _leases(board: wording.Plain) -> Iterator[typeset.Block]:
-    leases = [wording.lease(one) for one in board["leases"]]
+def _build_lease_blocks(board: wording.BoardData) -> Iterator[typeset.Block]:
+    leases = [wording.build_lease_description(one) for one in board["leases"]]
     if leases:
         yield Heading(_("谁租着，交了没有"))
         columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交了没有，谁定的"), 7)]
@@ -86,84 +90,95 @@ def _leases(board: wording.Plain) -> Iterator[typeset.Block]:
         yield typeset.Points(warned)
 
 
-def account(row: Statement, day: date, link: str) -> typeset.Record:
+def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record:
     """Build the printable account statement as it was frozen, with any later corrections at the top."""
     board = json.loads(row.content)
     blocks: list[typeset.Block] = []
-    if later := list(queries.corrections(row)):
-        left = wording.yuan(board["closing"] + money.compute_money_totals(later).left)
+    if later := list(queries.list_statement_corrections(row)):
+        left = wording.format_yuan(board["closing"] + money.compute_money_totals(later).left)
         blocks += [
             typeset.Framed(_("这份账后来有更正，更正以后还剩 %(left)s。") % {"left": left}, tone="warm"),
-            _lines(later),
+            _build_money_lines_table(later),
         ]
-    blocks += [Heading(_("收了多少，花了多少，还剩多少")), _sums(board)]
+    blocks += [Heading(_("收了多少，花了多少，还剩多少")), _build_totals_table(board)]
     if row.books.has_members:
-        said = [text for _number, text in wording.payouts(board)] or [_("还没有分配方案。")]
+        said = [text for _number, text in wording.describe_recent_payouts(board)] or [_("还没有分配方案。")]
         blocks += [Heading(_("什么时候分")), *map(Paragraph, said)]
-    blocks += _leases(board)
-    heads, assets = wording.assets(board)
+    blocks += _build_lease_blocks(board)
+    heads, assets = wording.build_asset_table(board)
     if assets:
         columns = [Column(title, share) for title, share in zip(heads, (5, 3, 5, 5, 4, 4, 3), strict=True)]
         blocks += [Heading(_("大家有什么")), Table(columns, assets)]
-    if lines := list(queries.stated(row)):
-        blocks += [Heading(_("每一笔")), _lines(lines)]
-    return _wall(row, blocks, day, link, wording.span(row.first, row.last))
+    if lines := list(queries.list_statement_lines(row)):
+        blocks += [Heading(_("每一笔")), _build_money_lines_table(lines)]
+    return _build_wall_notice(row, blocks, day, link, wording.format_date_range(row.first, row.last))
 
 
-def listed_stakes(row: Statement) -> list[Stake]:
+def list_statement_stakes(row: Statement) -> list[Stake]:
     """Return the stakes on a frozen member list, ordered by household and address."""
     wanted = set(json.loads(row.content)["stakes"])
     stakes = row.books.stakes.select_related("person__place").order_by("household", "person__place_path", "pk")
     return [one for one in stakes if one.uuid.hex in wanted]
 
 
-def members(row: Statement, day: date, link: str) -> typeset.Record:
+def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Record:
     """Build the printable member list, omitting individual shares, which would reveal each member's payout."""
     listed = json.loads(row.content)
     names = [
-        " ".join(filter(None, (one.name, households.describe_home(one), _("（已故）") if one.kind else "")))
-        for one in listed_stakes(row)
+        " ".join(filter(None, (one.name, households.describe_member_home(one), _("（已故）") if one.kind else "")))
+        for one in list_statement_stakes(row)
         if one.kind != Stake.Kind.COLLECTIVE
     ]
-    padded = [*names, *[""] * ACROSS]
-    rows = [padded[at : at + ACROSS] for at in range(0, max(1, len(names)), ACROSS)]
+    padded = [*names, *[""] * MEMBERS_PER_ROW]
+    rows = [padded[at : at + MEMBERS_PER_ROW] for at in range(0, max(1, len(names)), MEMBERS_PER_ROW)]
     said = _("成员 %(members)s 人，共 %(shares)s。自己有多少份额，凭邻里卡能看，也可以到服务台问。")
     blocks: list[typeset.Block] = [
         Paragraph(
-            said % {"members": listed.get("members", len(listed["stakes"])), "shares": wording.shares(listed["shares"])}
+            said
+            % {
+                "members": listed.get("members", len(listed["stakes"])),
+                "shares": wording.format_shares(listed["shares"]),
+            }
         ),
-        Table([Column(_("姓名"))] * ACROSS, rows),
+        Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows),
     ]
-    return _wall(row, blocks, day, link, wording.day(row.last))
+    return _build_wall_notice(row, blocks, day, link, wording.format_full_date(row.last))
 
 
-def _select_payments(row: Payout, portions: Sequence[Portion]) -> list[households.Payment]:
+def _select_payments_to_print(row: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:
     """Return a plan's outstanding payments, so that nobody is paid twice, or all if none is outstanding."""
-    payments = households.group_portions(row, portions)
-    return households.select_open(row, payments) or payments
+    payments = households.group_portions_by_household(row, portions)
+    return households.filter_outstanding_payments(row, payments) or payments
 
 
-def _explain(row: Payout, payment: households.Payment) -> str:
+def _describe_payment_calculation(row: Payout, payment: households.HouseholdPayment) -> str:
     if [one.stake for one in payment.portions] == [payment.payee]:
-        return wording.portion(payment.portions[0], row)
-    parts = (f"{one.stake.name} {wording.shares(one.stake.shares)} {wording.yuan(one.fen)}" for one in payment.portions)
-    return _("%(parts)s，全户实得 %(sum)s") % {"parts": _("、").join(parts), "sum": wording.yuan(payment.fen)}
+        return wording.describe_member_portion(payment.portions[0], row)
+    parts = (
+        f"{one.stake.name} {wording.format_shares(one.stake.shares)} {wording.format_yuan(one.fen)}"
+        for one in payment.portions
+    )
+    return _("%(parts)s，全户实得 %(sum)s") % {"parts": _("、").join(parts), "sum": wording.format_yuan(payment.fen)}
 
 
-def to_sign(row: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
+def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
     """Build a sheet of receipt strips, one per household, to be cut apart so that no signer sees another's."""
     columns = [Column(_("领款人"), 4), Column(_("怎么算的"), 9), Column(_("签名、日期"), 5)]
-    payments = _select_payments(row, portions)
+    payments = _select_payments_to_print(row, portions)
     blocks: list[typeset.Block] = [
         typeset.Framed(_("不要张贴。沿横线剪开，一户一条，签好收回存档。"), tone="warm"),
-        Table(columns, [[one.title, f"{row.title} · {_explain(row, one)}", ""] for one in payments], row_mm=18),
-        typeset.Facts([(_("合计"), wording.yuan(sum(one.fen for one in payments)))]),
+        Table(
+            columns,
+            [[one.title, f"{row.title} · {_describe_payment_calculation(row, one)}", ""] for one in payments],
+            row_mm=18,
+        ),
+        typeset.Facts([(_("合计"), wording.format_yuan(sum(one.fen for one in payments)))]),
     ]
-    return _sheet(row, _("收益分配签收单"), blocks, day)
+    return _build_document(row, _("收益分配签收单"), blocks, day)
 
 
-def for_the_bank(row: Payout, portions: Sequence[Portion]) -> Iterator[Sequence[object]]:
+def list_bank_transfer_rows(row: Payout, portions: Sequence[Portion]) -> Iterator[Sequence[object]]:
     """Yield a payout in the banks' payroll format: a header and one row per household, without totals."""
     yield ("序号", "户名", "账号", "金额", "用途")
-    for order, one in enumerate(_select_payments(row, portions), 1):
+    for order, one in enumerate(_select_payments_to_print(row, portions), 1):
         yield (order, one.payee.name, one.payee.account, Decimal(one.fen).scaleb(-2), row.title)

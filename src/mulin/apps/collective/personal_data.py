@@ -22,67 +22,79 @@ from mulin.core.records import retention
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import require
 
-STAYS = _("成员名册和分配记录是集体的会计档案，也是您权利的凭据")
+RETENTION_REASON = _("成员名册和分配记录是集体的会计档案，也是您权利的凭据")
 STAKE, PORTION, ACCOUNT = _("集体的份额"), _("集体收益分配"), _("领分红的账号")
 ACCOUNT_DAYS = 2 * 365
 
 
-def _stakes(person: Person) -> QuerySet[Stake]:
+def _list_person_stakes(person: Person) -> QuerySet[Stake]:
     return Stake.objects.filter(person=person).select_related("books__thread").order_by("-starts_on", "-pk")
 
 
-def _portions(person: Person) -> QuerySet[Portion]:
+def _list_person_portions(person: Person) -> QuerySet[Portion]:
     return Portion.objects.filter(stake__person=person).select_related("payout__thread", "stake").order_by("-pk")
 
 
-def _held(row: Stake) -> str:
-    said = [row.books.thread.title, wording.shares(row.shares), row.why, row.household]
+def _describe_stake(row: Stake) -> str:
+    said = [row.books.thread.title, wording.format_shares(row.shares), row.why, row.household]
     if row.predates_books:
         said.append(str(_("建账时已是成员")))
     if row.ends_on:
-        said += [wording.span(row.starts_on, row.ends_on), str(law.ENDS.get(row.ended, "")), row.ended_why]
+        said += [
+            wording.format_date_range(row.starts_on, row.ends_on),
+            str(law.LAWFUL_END_REASONS.get(row.ended, "")),
+            row.ended_why,
+        ]
     return " · ".join(filter(None, said))
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _stakes(person):
-        yield PersonalDataRow(row.starts_on, str(STAKE), _held(row), row.books.thread.number, str(STAYS))
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for row in _list_person_stakes(person):
+        yield PersonalDataRow(
+            row.starts_on, str(STAKE), _describe_stake(row), row.books.thread.number, str(RETENTION_REASON)
+        )
         if row.account:
             yield PersonalDataRow(row.starts_on, str(ACCOUNT), row.account, row.books.thread.number)
-    for one in _portions(person):
+    for one in _list_person_portions(person):
         plan = one.payout
-        yield PersonalDataRow(plan.decided_on, str(PORTION), wording.portion(one, plan), plan.thread.number, str(STAYS))
+        yield PersonalDataRow(
+            plan.decided_on,
+            str(PORTION),
+            wording.describe_member_portion(one, plan),
+            plan.thread.number,
+            str(RETENTION_REASON),
+        )
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Stake.objects.filter(person=person), str(STAYS))
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Stake.objects.filter(person=person), str(RETENTION_REASON))
     yield ErasureOutcome(Stake.objects.filter(person=person).exclude(account=""))
 
 
-def _forget(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
+def _erase_member_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     """Clear a person's bank accounts and unlink the stakes; the name stays on the member list."""
     gone = Stake.objects.filter(person=person).exclude(account="").update(account="")
     kept = Stake.objects.filter(person=person).update(person=None)
-    return ErasureResult(gone, ((kept, str(STAYS)),) if kept else ())
+    return ErasureResult(gone, ((kept, str(RETENTION_REASON)),) if kept else ())
 
 
-def _dealings(person: Person, viewer: Viewer, most: int) -> list[dealings.HistoryItem]:
+def _list_history_items(person: Person, viewer: Viewer, most: int) -> list[dealings.HistoryItem]:
     found = []
-    stakes = list(gate.filter_visible(_stakes(person), viewer, "counter")[:most])
+    stakes = list(gate.filter_visible(_list_person_stakes(person), viewer, "counter")[:most])
     for row in stakes:
         url = reverse("collective:board", args=[row.books.thread.number])
-        found.append(dealings.HistoryItem(start_of_day(row.starts_on), STAKE, _held(row), url=url))
-    for one in gate.filter_visible(_portions(person), viewer, "counter")[:most] if stakes else ():
+        found.append(dealings.HistoryItem(start_of_day(row.starts_on), STAKE, _describe_stake(row), url=url))
+    for one in gate.filter_visible(_list_person_portions(person), viewer, "counter")[:most] if stakes else ():
         plan = one.payout
         text, url = (
-            f"{plan.title} · {wording.portion(one, plan)}",
+            f"{plan.title} · {wording.describe_member_portion(one, plan)}",
             reverse("collective:payout", args=[plan.thread.number]),
         )
         found.append(dealings.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
     return sorted(found, key=lambda one: one.at, reverse=True)
 
 
-def _settle(merge: merging.MergeContext) -> None:
+def _require_mergeable_stakes(merge: merging.MergeContext) -> None:
     """Refuse a merge that would give one person two stakes in a collective, or stakes in two villages."""
     for one in Stake.objects.filter(person=merge.kept, ends_on=None):
         for other in Stake.objects.filter(person=merge.other, ends_on=None):
@@ -92,7 +104,7 @@ def _settle(merge: merging.MergeContext) -> None:
             require(beside, _("两条登记各有一份集体的份额。请先去掉多的那一份，再合并。"))
 
 
-def _old_accounts(now: datetime, days: int) -> QuerySet[Stake]:
+def _list_expired_bank_accounts(now: datetime, days: int) -> QuerySet[Stake]:
     return (
         Stake.objects.filter(ends_on__lt=to_local_date(retention.compute_retention_cutoff(now, days)))
         .exclude(account="")
@@ -100,25 +112,29 @@ def _old_accounts(now: datetime, days: int) -> QuerySet[Stake]:
     )
 
 
-def _clear(rows: Sequence[Stake], _now: datetime) -> int:
+def _clear_bank_accounts(rows: Sequence[Stake], _now: datetime) -> int:
     return Stake.objects.filter(pk__in=[row.pk for row in rows]).update(account="")
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the app's personal data, merge rule, history items and retention rule."""
     personal_data.register(
         "collective",
         _("集体的份额和分红"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_member_data,
         covers=["collective.Stake", "collective.Portion"],
         rank=44,
         busy=lambda: Stake.objects.exclude(person=None).values("person"),
     )
-    merging.register("collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_settle))
-    dealings.register("collective", _dealings)
+    merging.register(
+        "collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_require_mergeable_stakes)
+    )
+    dealings.register("collective", _list_history_items)
     title, source = _("份额终止以后的银行账号"), _("最后一次分红发完就用不着了，是本地定的")
     retention.register(
-        retention.RetentionCategory("collective.accounts", title, ACCOUNT_DAYS, source, _old_accounts, _clear)
+        retention.RetentionCategory(
+            "collective.accounts", title, ACCOUNT_DAYS, source, _list_expired_bank_accounts, _clear_bank_accounts
+        )
     )

@@ -10,10 +10,10 @@ from mulin.apps.collective.models import Amendment, Asset, Books, Contract, Payo
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-VERB = "collective.keep"
+KEEPER_PERMISSION = "collective.keep"
 
 
-class Hers:
+class MemberOrKeeperPolicy:
     """A policy that shows a row to its member and to the bookkeeper.
 
     For the purpose `counter`, also to the staff who serve the member there: one person at a time, logged.
@@ -25,7 +25,7 @@ class Hers:
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the viewer's own rows and those the viewer keeps the books for or serves at the counter."""
         own = rows.filter(Q(**{f"{self.stake}person__uuid": viewer.person})) if viewer.person else rows.none()
-        found = own | rows.filter(viewer.build_scope_filter(VERB, f"{self.stake}place_path"))
+        found = own | rows.filter(viewer.build_scope_filter(KEEPER_PERMISSION, f"{self.stake}place_path"))
         if purpose == "counter":
             found |= rows.filter(viewer.build_scope_filter("voice.record", f"{self.stake}person__place_path"))
         return found
@@ -33,14 +33,14 @@ class Hers:
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading of visible rows; allow anything else to the bookkeeper only, never to the member."""
         if verb != "read":
-            return viewer.can(VERB, (row.stake if self.stake else row).place_path)
+            return viewer.can(KEEPER_PERMISSION, (row.stake if self.stake else row).place_path)
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, verb).exists()
 
 
-def register() -> None:
-    gate.register(Books, gate.PublicPolicy(VERB))
+def register_policies() -> None:
+    gate.register(Books, gate.PublicPolicy(KEEPER_PERMISSION))
     for model in (Asset, Contract, Payout, Statement):
-        gate.register(model, gate.PublicPolicy(VERB, "books__place_path"))
-    gate.register(Amendment, gate.PublicPolicy(VERB, "contract__place_path"))
-    gate.register(Stake, Hers())
-    gate.register(Portion, Hers("stake__"))
+        gate.register(model, gate.PublicPolicy(KEEPER_PERMISSION, "books__place_path"))
+    gate.register(Amendment, gate.PublicPolicy(KEEPER_PERMISSION, "contract__place_path"))
+    gate.register(Stake, MemberOrKeeperPolicy())
+    gate.register(Portion, MemberOrKeeperPolicy("stake__"))

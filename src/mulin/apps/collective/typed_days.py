@@ -10,13 +10,13 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective.actions.contracts import need_other_hands
-from mulin.apps.collective.actions.members import need_free_start
+from mulin.apps.collective.actions.contracts import require_actor_not_tenant
+from mulin.apps.collective.actions.members import validate_stake_start
 from mulin.apps.collective.actions.transaction import BooksTransaction
 from mulin.apps.collective.models import Contract, LocalRule, Stake, Statement
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules.law import CHANGED
-from mulin.apps.collective.wording import day
+from mulin.apps.collective.wording import format_full_date
 from mulin.core.gate import Viewer
 from mulin.core.records.day_corrections import (
     CorrectableDate,
@@ -31,26 +31,26 @@ from mulin.core.refusals import require
 APPLIED = "day_applied"  # the entry that holds the row's new hash
 
 
-def _may_correct(row: Contract | Stake | Statement, by: Viewer) -> bool:
-    return by.can(VERB, row.books.place_path)
+def _may_correct_dates(row: Contract | Stake | Statement, by: Viewer) -> bool:
+    return by.can(KEEPER_PERMISSION, row.books.place_path)
 
 
-def _follow_statement(row: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _on_posting_date_corrected(row: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     assert row.posted_on  # noqa: S101  it is the day that was corrected
     require(to_local_date(row.thread.opened_at) <= row.posted_on, _("张贴的日子不能早于打印，也不能在将来。"))
     row.objections_on = row.posted_on + timedelta(days=LocalRule.get_in_force(row.posted_on).objection_days)
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 
-def _follow_contract(row: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    need_other_hands(row, writer.by)
+def _on_signing_date_corrected(row: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    require_actor_not_tenant(row, writer.by)
     if row.signed_on and (since := row.in_force_on or row.decided_on):
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
-        require(row.signed_on >= since, said % {"day": day(since)})
+        require(row.signed_on >= since, said % {"day": format_full_date(since)})
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 
-def _list_stake_days(row: Stake) -> list[CorrectableDate]:
+def _list_correctable_stake_dates(row: Stake) -> list[CorrectableDate]:
     """Return a stake's correctable dates, without a carried-over start date or a date of death.
 
     Where a stake was changed or inherited, the rows that follow it depend on its last day.
@@ -61,10 +61,10 @@ def _list_stake_days(row: Stake) -> list[CorrectableDate]:
     return first + (list_column_dates(row, ends_on=_("终止日期")) if row.ended not in {"", "died", CHANGED} else [])
 
 
-def _follow_stake(row: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _on_stake_dates_corrected(row: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     require(row.starts_on <= (row.ends_on or row.starts_on), _("终止的日子要在份额开始以后，不能在将来。"))
     if "starts_on" in was:
-        need_free_start(row, was["starts_on"], writer.by)
+        validate_stake_start(row, was["starts_on"], writer.by)
     if "ends_on" in was:
         hers = row.books.stakes.filter(person=row.person_id, name=row.name, starts_on__gt=row.starts_on)
         again = hers.exclude(pk=row.pk).filter(starts_on__lte=row.ends_on)
@@ -73,12 +73,12 @@ def _follow_stake(row: Stake, was: Mapping[str, Any], writer: RegisterWriter) ->
     BooksTransaction(writer, row.books).record_row_hashes(row.books.thread, APPLIED, [row])
 
 
-_source = partial(CorrectableDateSource, may_correct=_may_correct, parent=attrgetter("books"))
+_source = partial(CorrectableDateSource, may_correct=_may_correct_dates, parent=attrgetter("books"))
 register(
     Statement,
     _source(
         list_days=lambda row: list_column_dates(row, posted_on=_("张贴日期")),
-        follow=_follow_statement,
+        follow=_on_posting_date_corrected,
         note=_("异议期随之重新计算，更正会公开。"),
         thread=attrgetter("thread"),
     ),
@@ -87,8 +87,13 @@ register(
     Contract,
     _source(
         list_days=lambda row: list_column_dates(row, signed_on=_("签订日期")),
-        follow=_follow_contract,
+        follow=_on_signing_date_corrected,
         thread=attrgetter("thread"),
     ),
 )
-register(Stake, _source(list_days=_list_stake_days, follow=_follow_stake, note=_("已经定下的分配方案不变。")))
+register(
+    Stake,
+    _source(
+        list_days=_list_correctable_stake_dates, follow=_on_stake_dates_corrected, note=_("已经定下的分配方案不变。")
+    ),
+)

@@ -15,7 +15,7 @@ from mulin.apps.collective.models import KINDS, Asset, Contract, Payout, Portion
 from mulin.apps.collective.rules import rent
 from mulin.core import costs
 
-Plain = dict[str, Any]
+BoardData = dict[str, Any]
 Pairs = list[tuple[str, str]]
 Ground = Contract.Ground
 MONTHS, FOUND = dict(Contract.MONTHS), {one.value: one.label for one in Contract.Found}
@@ -29,41 +29,41 @@ _PAYOUTS = {
 
 
 @lru_cache(maxsize=1024)
-def _day(value: date | str, language: str) -> str:
+def _format_date_in_language(value: date | str, language: str) -> str:
     on = date.fromisoformat(value) if isinstance(value, str) else value
     return f"{on.day} {_ENGLISH[on.month - 1]} {on.year}" if language == "en" else f"{on.year}年{on.month}月{on.day}日"
 
 
-def day(value: date | str) -> str:
+def format_full_date(value: date | str) -> str:
     """Format a date with its year, since contracts run for many years."""
-    return _day(value, get_language())
+    return _format_date_in_language(value, get_language())
 
 
-def span(first: date | str, last: date | str) -> str:
-    return _("%(first)s至%(last)s") % {"first": day(first), "last": day(last)}
+def format_date_range(first: date | str, last: date | str) -> str:
+    return _("%(first)s至%(last)s") % {"first": format_full_date(first), "last": format_full_date(last)}
 
 
-def yuan(fen: int) -> str:
+def format_yuan(fen: int) -> str:
     """Format an amount of fen as yuan, always with two decimals."""
     return _("%(n)s 元") % {"n": f"{'−' if fen < 0 else ''}{abs(fen) // 100:,}.{abs(fen) % 100:02d}"}
 
 
-def area(hundredths: int) -> str:
+def format_area(hundredths: int) -> str:
     """Format an area in square metres and in mu; zero gives an empty string."""
     facts = {
         "metres": costs.format_hundredths(hundredths),
-        "mu": costs.format_hundredths(rent.rounded(hundredths * 3, 2000)),
+        "mu": costs.format_hundredths(rent.divide_half_up(hundredths * 3, 2000)),
     }
     return _("%(metres)s 平方米（%(mu)s 亩）") % facts if hundredths else ""
 
 
-def shares(hundredths: int) -> str:
+def format_shares(hundredths: int) -> str:
     """Format hundredths of a share as a number of shares."""
     return _("%(n)s 股") % {"n": costs.format_hundredths(hundredths)}
 
 
 @dataclass(frozen=True)
-class Lease:
+class LeaseDescription:
     """A contract as display text; `warnings` are the points a reader should not miss."""
 
     number: str
@@ -84,32 +84,35 @@ class Lease:
         return [(name, text) for name, text in zip(names, said, strict=True) if text]
 
 
-def _rent(one: Plain) -> str:
-    said = _("每年 %(sum)s，%(how)s") % {"sum": yuan(one["yearly"]), "how": MONTHS[one["months"]]}
+def _describe_rent(one: BoardData) -> str:
+    said = _("每年 %(sum)s，%(how)s") % {"sum": format_yuan(one["yearly"]), "how": MONTHS[one["months"]]}
     if one["rise"]:
         every = ngettext("，每 %(n)s 年涨 %(rise)s%%", "，每 %(n)s 年涨 %(rise)s%%", one["rise_years"])
         rises = _("，每年涨 %(rise)s%%") if one["rise_years"] == 1 else every
         said += rises % {"n": one["rise_years"], "rise": costs.format_hundredths(one["rise"])}
     if one.get("rise_fen"):
         rises = _("，每年涨 %(sum)s") if one["rise_years"] == 1 else _("，每 %(n)s 年涨 %(sum)s")
-        said += rises % {"n": one["rise_years"], "sum": yuan(one["rise_fen"])}
+        said += rises % {"n": one["rise_years"], "sum": format_yuan(one["rise_fen"])}
     if one.get("remitted"):
-        said += _("；会议减免过 %(sum)s") % {"sum": yuan(one["remitted"])}
+        said += _("；会议减免过 %(sum)s") % {"sum": format_yuan(one["remitted"])}
     return said
 
 
-def _price(one: Plain) -> str:
+def _describe_price_comparison(one: BoardData) -> str:
     if one["price"] is None:
         return ""
-    facts = {"price": yuan(one["price"]), "n": one["others"], "usual": yuan(one["usual"])}
+    facts = {"price": format_yuan(one["price"]), "n": one["others"], "usual": format_yuan(one["usual"])}
     if not one["others"]:
         return _("每平方米一年 %(price)s；附近没有同类的可比") % facts
     return _("每平方米一年 %(price)s；附近同类 %(n)s 份，中间价 %(usual)s") % facts
 
 
-def earlier_years(one: Plain) -> str:
+def describe_untracked_rent(one: BoardData) -> str:
     """Describe a lease's rent before tracking began; return "" if it was tracked from the start."""
-    facts = {"since": day(one["counts_from"] or one["starts_on"]), "sum": yuan(one.get("arrears", 0))}
+    facts = {
+        "since": format_full_date(one["counts_from"] or one["starts_on"]),
+        "sum": format_yuan(one.get("arrears", 0)),
+    }
     if one.get("arrears"):
         return _("%(since)s以前的没有记在这里，旧账转来欠租 %(sum)s") % facts
     if one["counts_from"] > one["starts_on"]:
@@ -117,9 +120,9 @@ def earlier_years(one: Plain) -> str:
     return ""
 
 
-def _paid(one: Plain) -> str:
-    by, earlier = rent.public_by(date.fromisoformat(one["day"])), earlier_years(one)
-    facts = {"day": day(by), "owed": yuan(one["owed"]), "paid": yuan(one["paid"])}
+def _describe_payment_status(one: BoardData) -> str:
+    by, earlier = rent.get_public_arrears_cutoff(date.fromisoformat(one["day"])), describe_untracked_rent(one)
+    facts = {"day": format_full_date(by), "owed": format_yuan(one["owed"]), "paid": format_yuan(one["paid"])}
     if one["owed"]:
         said = _("欠 %(owed)s（算到%(day)s）") % facts
     elif earlier:
@@ -132,7 +135,7 @@ def _paid(one: Plain) -> str:
     return _("%(one)s；%(other)s") % {"one": said, "other": earlier} if earlier else said
 
 
-def _ground(one: Plain) -> str:
+def _describe_legal_basis(one: BoardData) -> str:
     if one["ground"] == Ground.MINUTES:
         return _("小额合同，凭纪要：%(minutes)s") % one
     if one["ground"] != Ground.RESOLUTION:
@@ -140,22 +143,22 @@ def _ground(one: Plain) -> str:
     return _("会议 %(meeting)s，决议 %(resolution)s") % one if one["resolution"] else _("还没有生效的决议")
 
 
-def _state(one: Plain) -> str:
+def _describe_contract_state(one: BoardData) -> str:
     """Describe a contract's state and reason; statements frozen by older releases have no reason."""
     state = _("起租前解除了") if one.get("called_off_on") else str(Contract.State(one["state"]).label)
     return " · ".join(filter(None, (state, one.get("why"))))
 
 
-def _warnings(one: Plain) -> Iterator[str]:
+def _list_lease_warnings(one: BoardData) -> Iterator[str]:
     if one["state"] != Contract.State.SIGNED:
-        yield _state(one)
+        yield _describe_contract_state(one)
     if one["revoked"]:
         yield _("它的决议已经撤销了。")
     if one["owed"]:
         yield _("欠租一个月以上。")
-    if one["price"] is not None and rent.is_cheap(one["price"], one["usual"]):
+    if one["price"] is not None and rent.is_underpriced(one["price"], one["usual"]):
         said = _("租期长，租金低：单价只有附近的 %(n)s%%。") if one["long"] else _("租金低：单价只有附近的 %(n)s%%。")
-        yield said % {"n": rent.rounded(100 * one["price"], one["usual"])}
+        yield said % {"n": rent.divide_half_up(100 * one["price"], one["usual"])}
     if one["too_long"]:
         yield _("租期超过二十年，超过的部分无效（《民法典》第 705 条）。")
     if one["insider"]:
@@ -164,19 +167,28 @@ def _warnings(one: Plain) -> Iterator[str]:
         yield said + (_("表决时本人回避了。") if aside else "")
 
 
-def lease(one: Plain) -> Lease:
+def build_lease_description(one: BoardData) -> LeaseDescription:
     """Turn a lease's board data into display text."""
     named = (one["number"], one["what"])
     tenant = _("%(tenant)s（%(found)s）") % {**one, "found": FOUND[one["found"]]} if one["found"] else one["tenant"]
-    term = span(one["starts_on"], one["ends_on"])
+    term = format_date_range(one["starts_on"], one["ends_on"])
     if one["ground"] == Ground.HOUSEHOLDS:
-        dropped = [_state(one)] if one["state"] == Contract.State.DROPPED else []
-        return Lease(*named, tenant, term, "", "", "", _ground(one), dropped)
-    paid = _paid(one) if one["state"] == Contract.State.SIGNED else ""
-    return Lease(*named, tenant, term, _rent(one), _price(one), paid, _ground(one), list(_warnings(one)))
+        dropped = [_describe_contract_state(one)] if one["state"] == Contract.State.DROPPED else []
+        return LeaseDescription(*named, tenant, term, "", "", "", _describe_legal_basis(one), dropped)
+    paid = _describe_payment_status(one) if one["state"] == Contract.State.SIGNED else ""
+    return LeaseDescription(
+        *named,
+        tenant,
+        term,
+        _describe_rent(one),
+        _describe_price_comparison(one),
+        paid,
+        _describe_legal_basis(one),
+        list(_list_lease_warnings(one)),
+    )
 
 
-def _use(one: Plain) -> str:
+def _describe_asset_use(one: BoardData) -> str:
     if one["missing"]:
         return _("会计的新表上没有了，正在查")
     if one["let"]:
@@ -186,7 +198,7 @@ def _use(one: Plain) -> str:
     return " ".join(filter(None, (str(Asset.State(one["state"]).label) if one["state"] else "", one["note"])))
 
 
-def assets(board: Plain) -> tuple[list[str], list[list[str]]]:
+def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
     """Return the headings and rows of the table of a group's assets."""
     heads = [_("资产"), _("类别"), _("面积"), _("账面价值"), _("坐落"), _("使用情况"), _("保管人")]
     kinds = {one.value: str(one.label) for one in Asset.Kind}
@@ -194,10 +206,10 @@ def assets(board: Plain) -> tuple[list[str], list[list[str]]]:
         [
             one["name"],
             kinds[one["kind"]],
-            area(one["area"]),
-            yuan(one["fen"]) if one["fen"] else "",
+            format_area(one["area"]),
+            format_yuan(one["fen"]) if one["fen"] else "",
             one["where"],
-            _use(one),
+            _describe_asset_use(one),
             one["keeper"],
         ]
         for one in board["assets"]
@@ -205,66 +217,75 @@ def assets(board: Plain) -> tuple[list[str], list[list[str]]]:
     return heads, rows
 
 
-def sums(board: Plain) -> Pairs:
+def list_account_totals(board: BoardData) -> Pairs:
     """Return labelled amounts from opening to closing balance, in an order that can be added up by hand."""
-    said = [(_("原有"), yuan(board["opening"]))]
-    said += [(_("收：%(kind)s") % {"kind": KINDS[kind].title}, yuan(fen)) for kind, fen in board["came"]]
-    said += [(_("支：%(kind)s") % {"kind": KINDS[kind].title}, yuan(-fen)) for kind, fen in board["went"]]
-    said.append((_("还剩"), yuan(board["closing"])))
+    said = [(_("原有"), format_yuan(board["opening"]))]
+    said += [(_("收：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(fen)) for kind, fen in board["came"]]
+    said += [(_("支：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(-fen)) for kind, fen in board["went"]]
+    said.append((_("还剩"), format_yuan(board["closing"])))
     if "leases" in board:
-        said.append((_("另有欠租（一个月以上的）"), yuan(sum(one["owed"] for one in board["leases"]))))
+        said.append((_("另有欠租（一个月以上的）"), format_yuan(sum(one["owed"] for one in board["leases"]))))
     return said
 
 
-def payouts(board: Plain) -> Pairs:
+def describe_recent_payouts(board: BoardData) -> Pairs:
     """Return a reference number and a sentence for each recent payout on a board."""
     found = []
     for one in board["payouts"]:
         unpaid = one.get("unpaid", 0)
-        facts = {**one, "day": day(one["day"]), "sum": yuan(one["fen"] - unpaid), "unpaid": yuan(unpaid)}
+        facts = {
+            **one,
+            "day": format_full_date(one["day"]),
+            "sum": format_yuan(one["fen"] - unpaid),
+            "unpaid": format_yuan(unpaid),
+        }
         found.append((one["number"], _PAYOUTS["partly" if unpaid else one["state"]] % facts))
     return found
 
 
-def plan(row: Payout) -> Pairs:
+def describe_payout_plan(row: Payout) -> Pairs:
     """Return labelled lines for a payout plan: the total, the reserves and the amount left for members."""
     return [
-        (_("土地补偿费") if row.source else _("可分配的收益"), yuan(row.fen)),
-        (_("先提公积金"), yuan(-row.reserve)),
-        (_("先提公益金"), yuan(-row.welfare)),
-        *([(_("集体股分得，留在账上"), yuan(-row.retained))] if row.retained else []),
-        (_("分给成员"), yuan(row.payable)),
-        *([(_("还没有发"), yuan(row.unpaid))] if row.unpaid else []),
-        (_("发放的日子"), day(row.pay_on)),
+        (_("土地补偿费") if row.source else _("可分配的收益"), format_yuan(row.fen)),
+        (_("先提公积金"), format_yuan(-row.reserve)),
+        (_("先提公益金"), format_yuan(-row.welfare)),
+        *([(_("集体股分得，留在账上"), format_yuan(-row.retained))] if row.retained else []),
+        (_("分给成员"), format_yuan(row.payable)),
+        *([(_("还没有发"), format_yuan(row.unpaid))] if row.unpaid else []),
+        (_("发放的日子"), format_full_date(row.pay_on)),
     ]
 
 
-def _exactly(fen: int, part: int, whole: int) -> str:
+def _format_exact_share(fen: int, part: int, whole: int) -> str:
     """Format a proportional amount in yuan to six places, truncated as a pocket calculator would."""
     millionths, rest = divmod(fen * part * 10_000, whole)
     return _("%(n)s 元") % {"n": f"{millionths // 10**6:,}.{millionths % 10**6:06d}{'…' if rest else ''}"}
 
 
-def proved(row: Payout) -> Pairs:
+def describe_payout_arithmetic(row: Payout) -> Pairs:
     """Return labelled lines showing how a payout's portions add up, without any individual's portion."""
-    facts = {"sum": yuan(row.shared), "shares": shares(row.shares), "each": _exactly(row.shared, 100, row.shares)}
+    facts = {
+        "sum": format_yuan(row.shared),
+        "shares": format_shares(row.shares),
+        "each": _format_exact_share(row.shared, 100, row.shares),
+    }
     return [
-        (_("按哪一天的份额"), day(row.decided_on or row.pay_on)),
+        (_("按哪一天的份额"), format_full_date(row.decided_on or row.pay_on)),
         (_("成员人数"), f"{row.members:,}"),
         (_("每股"), "{sum} ÷ {shares} = {each}".format(**facts)),
-        (_("各人舍去不足一分的，加起来"), yuan(row.shared - row.odd)),
-        (_("余下的，给舍去最多的人每人一分"), yuan(row.odd)),
-        (_("合计"), yuan(row.shared)),
+        (_("各人舍去不足一分的，加起来"), format_yuan(row.shared - row.odd)),
+        (_("余下的，给舍去最多的人每人一分"), format_yuan(row.odd)),
+        (_("合计"), format_yuan(row.shared)),
     ]
 
 
-def portion(one: Portion, row: Payout) -> str:
+def describe_member_portion(one: Portion, row: Payout) -> str:
     """Return the calculation of one member's portion, in a form that a pocket calculator can check."""
     facts = {
-        "sum": yuan(row.shared),
-        "own": shares(one.stake.shares),
-        "all": shares(row.shares),
-        "exact": _exactly(row.shared, one.stake.shares, row.shares),
-        "gets": yuan(one.fen),
+        "sum": format_yuan(row.shared),
+        "own": format_shares(one.stake.shares),
+        "all": format_shares(row.shares),
+        "exact": _format_exact_share(row.shared, one.stake.shares, row.shares),
+        "gets": format_yuan(one.fen),
     }
     return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % facts

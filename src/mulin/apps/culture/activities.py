@@ -10,18 +10,18 @@ from mulin.core.people import availability, proofs
 from mulin.core.places import bookings
 
 
-def register() -> None:
+def register_activities() -> None:
     """Register the activities' checks, tasks, notifications, bookings and other hooks with core."""
-    placed_notices.register()
-    arrangements.register()
-    offers.register()
-    checks.register()
-    entry_text.register()
-    figures.register()
-    news.register()
-    owed.register()
-    personal_data.register()
-    retention.register()
-    availability.register("activities", activities.shifts)
-    bookings.register("activities", activities.rooms_taken)
-    proofs.register(THREAD, rolls.minutes_today)
+    placed_notices.register_placed_notifications()
+    arrangements.register_activity_watch()
+    offers.register_offer_notifications()
+    checks.register_checks()
+    entry_text.register_entry_text()
+    figures.register_figures()
+    news.register_news()
+    owed.register_tasks()
+    personal_data.register_personal_data()
+    retention.register_retention()
+    availability.register("activities", activities.list_shift_spans)
+    bookings.register("activities", activities.list_activity_room_bookings)
+    proofs.register(THREAD, rolls.recompute_certificate_minutes)

@@ -16,8 +16,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.date_notices import list_expected_people
 from mulin.apps.culture.festival_days import FestivalDays
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.policies import VERB
-from mulin.apps.culture.queries.activities import ACTIVE, File
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries.activities import ACTIVE, ActivityDetails
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.notifications import watching
 from mulin.core.notifications.kinds import MessageWording
@@ -30,11 +30,11 @@ from mulin.core.places.open_days import HoursHistory, is_permanently_closed
 from mulin.core.records.days import to_local_date
 
 WATCH, State = "culture.setback", SignUp.State
-AHEAD = timedelta(days=14)  # so long before an office ends, a successor is asked for
+SUCCESSOR_LEAD_TIME = timedelta(days=14)  # so long before an office ends, a successor is asked for
 
 
 @dataclass
-class _Listed:
+class _SignUpCounts:
     """The counts of an activity's list: people, people with a place, and the largest party without one."""
 
     people: int = 0
@@ -42,9 +42,9 @@ class _Listed:
     largest: int = 0
 
 
-def _count_listed(activities: Sequence[Activity]) -> dict[int, _Listed]:
+def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
     rows = SignUp.objects.filter(activity__in=activities, occasion=None, state__in=ACTIVE)
-    found: dict[int, _Listed] = defaultdict(_Listed)
+    found: dict[int, _SignUpCounts] = defaultdict(_SignUpCounts)
     for activity, state, _code, size in rows.values_list("activity", "state", "code").annotate(Count("pk")):
         listed = found[activity]
         listed.people += size
@@ -55,14 +55,14 @@ def _count_listed(activities: Sequence[Activity]) -> dict[int, _Listed]:
     return found
 
 
-def _list_too_large(activity: Activity) -> list[Person]:
+def _list_oversized_party_members(activity: Activity) -> list[Person]:
     rows = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
     codes = rows.values("code").annotate(size=Count("pk")).filter(size__gt=(activity.places or 0) - activity.kept)
     return list(Person.with_guests.filter(pk__in=rows.filter(code__in=codes.values("code")).values("person")))
 
 
 def _find_room_obstacle(
-    activity: Activity, room: Facility, dates: Sequence[Occasion], listed: _Listed, history: HoursHistory
+    activity: Activity, room: Facility, dates: Sequence[Occasion], listed: _SignUpCounts, history: HoursHistory
 ) -> Obstacle | None:
     if any(is_permanently_closed(room, to_local_date(row.starts_at)) for row in dates):
         text = f"“{activity.title}”：{room.name}停用了。请先别去那里，社区定好地方再通知您。"
@@ -101,7 +101,7 @@ def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> 
     return bool(held) and all(office.ends_on is not None and office.ends_on < day for office in held)
 
 
-def list_arrangements(now: datetime) -> Iterator[Arrangement]:
+def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield, for each activity that is still to come, arrangements for its rooms, festival, seats and leader."""
     coming = Occasion.objects.filter(cancelled=False, ends_at__gt=now).order_by("starts_at", "pk")
     dates: dict[int, list[Occasion]] = defaultdict(list)
@@ -110,7 +110,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
     if not dates:
         return
     activities = list(Activity.objects.filter(pk__in=dates).select_related("thread", "group", "parent").order_by("pk"))
-    listed, today = _count_listed(activities), to_local_date(now)
+    listed, today = _count_sign_ups(activities), to_local_date(now)
     history = HoursHistory(row.room_id for some in dates.values() for row in some if row.room_id)
     offices = Office.objects.filter(group__in={one.group_id for one in activities if one.group_id})
     by_group: dict[int | None, list[Office]] = defaultdict(list)
@@ -157,11 +157,11 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             yield replace(
                 whole,
                 obstacle=too_few if people.largest > activity.places - activity.kept else None,
-                people=partial(_list_too_large, activity),
+                people=partial(_list_oversized_party_members, activity),
             )
         if activity.group_id:
             runners = [one for one in by_group[activity.group_id] if activity.leader_id in {None, one.person_id}]
-            day = min(to_local_date(own[-1].starts_at), today + AHEAD)
+            day = min(to_local_date(own[-1].starts_at), today + SUCCESSOR_LEAD_TIME)
             yield replace(
                 whole,
                 key=f"{activity.number}/leader",
@@ -170,12 +170,12 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             )
 
 
-def list_setbacks(activity: Activity) -> list[Setback]:
+def list_activity_setbacks(activity: Activity) -> list[Setback]:
     """Return the recorded obstacles to an activity, such as a closed room."""
     return list(Setback.objects.filter(watch=WATCH, key__startswith=f"{activity.number}/").order_by("pk"))
 
 
-def has_closed_room(file: File) -> bool:
+def has_closed_room(file: ActivityDetails) -> bool:
     """Return whether any coming date of an activity is in a room that has been closed."""
     return any(
         slot.open and slot.row.room and is_permanently_closed(slot.row.room, to_local_date(slot.row.starts_at))
@@ -183,6 +183,8 @@ def has_closed_room(file: File) -> bool:
     )
 
 
-def register() -> None:
+def register_activity_watch() -> None:
     """Register the watch that detects obstacles to coming activities."""
-    watching.register(watching.ArrangementWatch(WATCH, _("调整受影响的活动"), VERB, list_arrangements))
+    watching.register(
+        watching.ArrangementWatch(WATCH, _("调整受影响的活动"), RUN_PERMISSION, list_activity_arrangements)
+    )

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy
 from mulin import canon
 from mulin.apps.culture.actions.associations import FILE, KEEP, RUN, THREAD
 from mulin.apps.culture.models import Association, YearAccount
-from mulin.apps.culture.queries.associations import Year, owing
+from mulin.apps.culture.queries.associations import AnnualFigures, build_owes_account_filter
 from mulin.apps.culture.rules import filing
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -31,7 +31,7 @@ from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.core.refusals import Refusal
 
-ANSWER = timedelta(days=15)  # for the sub-district to file or send back; a local custom
+FILING_REVIEW_PERIOD = timedelta(days=15)  # for the sub-district to file or send back; a local custom
 
 
 class AssociationPolicy:
@@ -59,41 +59,41 @@ class AssociationPolicy:
         return viewer.can(verb, row.group.place_path)
 
 
-def _held_to(fact: dict[str, Any]) -> str:
+def _describe_legal_basis(fact: dict[str, Any]) -> str:
     return _("依据：%(source)s。") % {"source": fact["terms"]["source"]}
 
 
-def _account(fact: dict[str, Any]) -> tuple[str, str]:
-    lines = Year(**fact["figures"]).lines
+def _describe_annual_account(fact: dict[str, Any]) -> tuple[str, str]:
+    lines = AnnualFigures(**fact["figures"]).lines
     return _("社团公示了 %(year)s 年的账") % fact, " · ".join(f"{name} {value}" for name, value in lines)
 
 
-TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "association_begun": lambda _fact: (_("有人想办一个社团"), ""),
     "association_changed": lambda _fact: (_("社团改了名称或类别"), ""),
     "association_applied": lambda _fact: (_("社团申请了备案"), ""),
     "association_returned": lambda _fact: (_("社团还不能备案"), ""),
-    "association_filed": lambda fact: (_("社团在街道备案了"), _held_to(fact)),
-    "association_registered": lambda fact: (_("社团在民政部门登记了"), _held_to(fact)),
+    "association_filed": lambda fact: (_("社团在街道备案了"), _describe_legal_basis(fact)),
+    "association_registered": lambda fact: (_("社团在民政部门登记了"), _describe_legal_basis(fact)),
     "association_asleep": lambda _fact: (_("社团暂停了活动"), ""),
     "association_woke": lambda _fact: (_("社团恢复了活动"), ""),
     "association_closed": lambda _fact: (_("社团解散了"), ""),
-    "association_account": _account,
+    "association_account": _describe_annual_account,
     "redacted": lambda _fact: (_("去掉了一张照片"), ""),
 }
 
 
-def _tell(line: EntryData) -> tuple[str, str]:
-    return TELL[line.verb](line.payload)
+def _describe_association_entry(line: EntryData) -> tuple[str, str]:
+    return ENTRY_TEXTS[line.verb](line.payload)
 
 
-def _check() -> Iterator[int | checks.Finding]:
+def _verify_associations() -> Iterator[int | checks.Finding]:
     """Verify that each association's state and posted figures match its register entries."""
     said = dict(group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD)))
     for row in Association.objects.select_related("thread").prefetch_related("accounts"):
         lines = said.get(row.thread_id, [])
         try:
-            state = filing.fold(line.verb for line in lines)
+            state = filing.fold_association_state(line.verb for line in lines)
         except Refusal:
             state = ""
         if state != row.state:
@@ -105,19 +105,19 @@ def _check() -> Iterator[int | checks.Finding]:
         yield 1
 
 
-def _applied(viewer: Viewer, _now: datetime) -> QuerySet[Association]:
+def _list_filing_requests(viewer: Viewer, _now: datetime) -> QuerySet[Association]:
     return gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk")
 
 
-def _unposted(viewer: Viewer, now: datetime) -> QuerySet[Association]:
+def _list_unposted_accounts(viewer: Viewer, now: datetime) -> QuerySet[Association]:
     """Return the associations that still owe last year's account, due by the end of March by local custom."""
     year = to_local_date(now).year
     posted = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
-    rows = Association.objects.filter(owing(year - 1), ~Exists(posted))
+    rows = Association.objects.filter(build_owes_account_filter(year - 1), ~Exists(posted))
     return gate.filter_visible(rows, viewer, "desk").annotate(last_day=Value(date(year, 3, 31), DateField()))
 
 
-def _ringing(person: Person) -> QuerySet[Group]:
+def _list_groups_with_phone(person: Person) -> QuerySet[Group]:
     """Return the associations whose public page shows this person's telephone number."""
     rows = Group.objects.exclude(association=None).exclude(phone="")
     hers = phone.parse_phone_search(person.phone)
@@ -129,15 +129,15 @@ def _ringing(person: Person) -> QuerySet[Group]:
     return Group.objects.filter(pk__in=same).order_by("pk")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for group in _ringing(person):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for group in _list_groups_with_phone(person):
         yield PersonalDataRow(None, _("想加入打哪个电话"), group.phone, group.title)
 
 
-def register() -> None:
+def register_associations() -> None:
     gate.register(Association, AssociationPolicy())
-    entry_text.register([THREAD], _tell)
-    checks.register(checks.Check("社团", Association.objects.count, _check))
+    entry_text.register([THREAD], _describe_association_entry)
+    checks.register(checks.Check("社团", Association.objects.count, _verify_associations))
     task = partial(
         owed.TaskType,
         text="group__name",
@@ -149,16 +149,16 @@ def register() -> None:
             title=gettext_lazy("审核备案"),
             url=lambda key: reverse("culture:association_keep", args=[key], query={"do": "file"}),
             verb=FILE,
-            rows=_applied,
+            rows=_list_filing_requests,
             day="applied_at",
-            due=lambda day: day + ANSWER,
+            due=lambda day: day + FILING_REVIEW_PERIOD,
         ),
         task(
             name="culture.account",
             title=gettext_lazy("公示年度账目"),
             url=lambda key: reverse("culture:association_keep", args=[key], query={"do": "post"}),
             verb=RUN,
-            rows=_unposted,
+            rows=_list_unposted_accounts,
             day="last_day",
             place="group__place_path",
         ),
@@ -166,9 +166,9 @@ def register() -> None:
     personal_data.register(
         "associations",
         gettext_lazy("社团"),
-        lines=_lines,
-        fates=lambda person: [ErasureOutcome(_ringing(person))],
-        erase=lambda person, _by, _now: ErasureResult(_ringing(person).update(phone="")),
+        lines=_list_personal_data_rows,
+        fates=lambda person: [ErasureOutcome(_list_groups_with_phone(person))],
+        erase=lambda person, _by, _now: ErasureResult(_list_groups_with_phone(person).update(phone="")),
         covers=[],
         rank=37,
     )

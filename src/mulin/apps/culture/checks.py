@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from mulin.apps.culture.actions.dates import facts
+from mulin.apps.culture.actions.dates import serialize_occasion
 from mulin.apps.culture.actions.holding import THREAD
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.queries import lists
-from mulin.apps.culture.queries.activities import counted
+from mulin.apps.culture.queries.activities import build_count_subquery
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
@@ -21,7 +21,7 @@ State = SignUp.State
 
 
 @dataclass
-class Said:
+class RegisteredActivity:
     """An activity as its register entries describe it: each occasion's data, cancellation and attendance."""
 
     occasions: dict[int, tuple[list[Any], bool, int]] = field(default_factory=dict)
@@ -29,9 +29,9 @@ class Said:
     places: tuple[int | None, int] = (None, 0)
 
 
-def fold(lines: list[EntryData]) -> Said:
+def fold_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
     """Replay an activity's register entries in order and return the resulting state."""
-    said = Said()
+    said = RegisteredActivity()
     for line in lines:
         fact = said.last[line.verb] = line.payload
         for one in [fact["occasion"]] if "occasion" in fact else fact.get("occasions", ()):
@@ -43,20 +43,20 @@ def fold(lines: list[EntryData]) -> Said:
     return said
 
 
-def _draw(row: Activity, said: Said) -> Iterator[str]:
+def _find_draw_faults(row: Activity, said: RegisteredActivity) -> Iterator[str]:
     closed, drawn = said.last.get("sign_up_closed"), said.last.get("places_drawn")
-    tickets = lists.tickets(row)
+    tickets = lists.list_lottery_tickets(row)
     if (sample.list_hash(tickets), row.drawn_for) != (
         (closed["list"], closed["places"]) if closed else (sample.list_hash([]), 0)
     ):
         yield "报名的名单在截止以后被改过"
         return
     placed = row.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
-    day = lists.closing_day(row) if drawn else None
+    day = lists.find_sealed_closing_day(row) if drawn else None
     if not row.day_code == (drawn["code"] if drawn else "") == (day.code if day else ""):
         yield "抽签用的不是截止那天的校验码"
     elif drawn:
-        turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lists.drawn(row, tickets), 1)}
+        turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lists.compute_draw(row, tickets), 1)}
         for one in row.sign_ups.filter(slips__gt=0):
             rank, won = turns[one.code]
             jumped = not won and one.state == State.IN and one.offer_until is None
@@ -66,32 +66,35 @@ def _draw(row: Activity, said: Said) -> Iterator[str]:
                 yield f"报名号 {one.code} 的结果和重新算出来的不一样"
     elif row.stage != Activity.Stage.FITS and placed.exists():
         yield "还没有抽签，已经有人得了名额"
-    if lists.free(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
+    if lists.count_free_places(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
         yield "给出去的名额比公布的多"
 
 
-def _faults(row: Activity, said: Said, occasions: list[Occasion]) -> Iterator[str]:
+def _find_activity_faults(row: Activity, said: RegisteredActivity, occasions: list[Occasion]) -> Iterator[str]:
     announced = said.last.get("activity_announced", {})
     if (row.kind, row.words, (row.places, row.kept)) != (announced.get("kind"), announced.get("words"), said.places):
         yield "活动的类别、名额或者抽签用的话和台账不一致"
-    if {one.order: (facts(one), one.cancelled, one.came) for one in occasions} != said.occasions:
+    if {one.order: (serialize_occasion(one), one.cancelled, one.came) for one in occasions} != said.occasions:
         yield "活动的场次和台账不一致"
     for one in occasions:
         if one.came != vars(one)["named"] + one.guests:
             yield f"第 {one.order} 场的点名册和台账里的人数不一致"
     if row.places:
-        yield from _draw(row, said)
+        yield from _find_draw_faults(row, said)
 
 
-def _activities() -> Iterator[int | checks.Finding]:
+def _verify_activities() -> Iterator[int | checks.Finding]:
     folded = {
-        thread: fold(lines) for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD))
+        thread: fold_activity_entries(lines)
+        for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD))
     }
     dates: dict[int, list[Occasion]] = defaultdict(list)
-    for one in Occasion.objects.select_related("room").annotate(named=counted(Presence.objects.all())):
+    for one in Occasion.objects.select_related("room").annotate(named=build_count_subquery(Presence.objects.all())):
         dates[one.activity_id].append(one)
     for row in Activity.objects.select_related("thread"):
-        for fault in dict.fromkeys(_faults(row, folded.pop(row.thread_id, Said()), dates[row.pk])):
+        for fault in dict.fromkeys(
+            _find_activity_faults(row, folded.pop(row.thread_id, RegisteredActivity()), dates[row.pk])
+        ):
             yield checks.Finding(row.number, fault)
         yield 1
     # Threads left in `folded` have register entries but no activity row any more.
@@ -99,5 +102,5 @@ def _activities() -> Iterator[int | checks.Finding]:
         yield checks.Finding(number, "台账记着这个活动，如今不见了")
 
 
-def register() -> None:
-    checks.register(checks.Check("活动", Activity.objects.count, _activities))
+def register_checks() -> None:
+    checks.register(checks.Check("活动", Activity.objects.count, _verify_activities))

@@ -25,11 +25,11 @@ from mulin.core.records.definitions import (
 )
 from mulin.engines import reach
 
-LIMIT_S, OLD = 600, 75
+WALK_LIMIT_S, ELDERLY_AGE = 600, 75
 WHAT_IS_ON = (IndicatorLink(_("看最近有什么事"), "calendar", query="place={path}"),)
 
 
-def _within_reach(span: MonthRange) -> Counter[Observation]:
+def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     held = Occasion.objects.filter(
         **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
     )
@@ -41,7 +41,7 @@ def _within_reach(span: MonthRange) -> Counter[Observation]:
         reached = np.zeros(len(known.buildings), bool)
         if len(rooms):
             cost = known.memoize("culture", lambda: reach.costs(known.net, reach.walkers()["old"]))
-            found = reach.nearest(cost, {"on": reach.snap(known.net, rooms[:, 0], rooms[:, 1])}, LIMIT_S)
+            found = reach.nearest(cost, {"on": reach.snap(known.net, rooms[:, 0], rooms[:, 1])}, WALK_LIMIT_S)
             reached = found.at(known.doors)[1][:, 0] >= 0
         near = {
             path: int(reached[at])
@@ -56,12 +56,12 @@ def _within_reach(span: MonthRange) -> Counter[Observation]:
     )
 
 
-def _came(span: MonthRange) -> Iterable[int | None]:
+def _list_attendee_ids(span: MonthRange) -> Iterable[int | None]:
     rows = Presence.objects.filter(**span.build_range_lookups("occasion__starts_at"), occasion__cancelled=False)
     return span.memoize("came", lambda: set(rows.values_list("person", flat=True)))
 
 
-def _places(span: MonthRange) -> Iterator[Observation]:
+def _list_place_request_outcomes(span: MonthRange) -> Iterator[Observation]:
     rows = SignUp.objects.filter(
         **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
     )
@@ -74,9 +74,9 @@ def _places(span: MonthRange) -> Iterator[Observation]:
         yield Observation(home or there, None if silent else int(how == state.IN), silent=silent)
 
 
-def register() -> None:
+def register_distances() -> None:
     """Register the culture indicators, and attendance at activities as a form of participation."""
-    taking_part.register("culture", _came)
+    taking_part.register("culture", _list_attendee_ids)
     came = _("看十二个月的点名，一个人来几次都算一位，算在她住的社区。只点了人头、没有记名字的不算。")
     definitions.register(
         IndicatorDefinition(
@@ -89,7 +89,7 @@ def register() -> None:
             silent=_("另有 %(n)s 户算不出来：楼或活动场地还没有标到地图上，社区可以补上。"),
             nobody=_("还没有地图，或者楼和活动场地还没有标上去，算不出来。街道办和社区可以补上。"),
             how=_("按老人的步子沿地图上的路走。只算三个月里真的办了、点过名有人来、场地在地图上的活动。"),
-            count=_within_reach,
+            count=_count_doors_near_activities,
             months=3,
             rows="buildings",
             doors=WHAT_IS_ON,
@@ -102,7 +102,7 @@ def register() -> None:
             of=PEOPLE,
             nobody=_("还没有登记居民。"),
             how=came,
-            count=lambda span: taking_part.count_residents_by_compound(span, _came(span)),
+            count=lambda span: taking_part.count_residents_by_compound(span, _list_attendee_ids(span)),
             caveat=True,
             months=12,
             doors=WHAT_IS_ON,
@@ -115,7 +115,9 @@ def register() -> None:
             of=PEOPLE,
             nobody=_("没有登记过了 75 岁的居民。"),
             how=came,
-            count=lambda span: taking_part.count_residents_by_compound(span, _came(span), older_than=OLD),
+            count=lambda span: taking_part.count_residents_by_compound(
+                span, _list_attendee_ids(span), older_than=ELDERLY_AGE
+            ),
             months=12,
             doors=WHAT_IS_ON,
         ),
@@ -130,7 +132,7 @@ def register() -> None:
             how=_(
                 "一次报名算一位，算在报名截止的那个月。候补轮到了、回话说要的才算得到；没有回话、名额给了下一位的，算没有得到。"
             ),
-            count=_places,
+            count=_list_place_request_outcomes,
             version=2,  # the first counted an offer as a place
             caveat=True,
             shape=Aggregation.SUMMED,

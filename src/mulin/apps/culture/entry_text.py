@@ -8,7 +8,7 @@ from mulin.apps.culture.actions.holding import THREAD
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
-TELL = {
+ENTRY_TEXTS = {
     "activity_announced": _("公布了活动"),
     "activity_described": _("改了活动的介绍"),
     "occasions_added": _("加了场次"),
@@ -25,14 +25,14 @@ TELL = {
 }
 
 
-def _tell(line: EntryData) -> tuple[str, str]:
+def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
     """Return an entry's sentence and the hash, phrase or code with which the draw can be checked."""
     said = line.payload
     digest = said.get("list", "")
     grouped = " ".join(digest[at : at + 8] for at in range(0, len(digest), 8))
-    return str(TELL[line.verb]) % said, grouped or said.get("words") or said.get("code", "")
+    return str(ENTRY_TEXTS[line.verb]) % said, grouped or said.get("words") or said.get("code", "")
 
 
-def register() -> None:
-    entry_text.register([THREAD], _tell)
+def register_entry_text() -> None:
+    entry_text.register([THREAD], _describe_activity_entry)
     entry_text.register_resident_label(THREAD, _("办活动的居民"))

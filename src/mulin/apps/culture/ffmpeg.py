@@ -21,22 +21,32 @@ from mulin.core.ffmpeg import (
 )
 from mulin.core.media_files import Broken
 
-__all__ = ["LONGEST", "SPAN", "TIMEOUT_SECONDS", "Found", "is_ffmpeg_installed", "join", "look", "picture", "sound"]
+__all__ = [
+    "MAX_SECONDS",
+    "SEGMENT_SECONDS",
+    "TIMEOUT_SECONDS",
+    "MediaInfo",
+    "convert_audio_to_mp3",
+    "convert_video_segment",
+    "is_ffmpeg_installed",
+    "join_video_segments",
+    "probe_recording",
+]
 
-SPAN = 60  # seconds of film in one step
-LONGEST = 6 * 3600
+SEGMENT_SECONDS = 60  # seconds of film in one step
+MAX_SECONDS = 6 * 3600
 _SMALLER = "fps=25,scale='if(gt(iw,ih),-2,min(480,trunc(iw/2)*2))':'if(gt(iw,ih),min(480,trunc(ih/2)*2),-2)'"
 
 
 @dataclass(frozen=True)
-class Found:
+class MediaInfo:
     """The result of probing a recording: its number of video segments (0 for none) and whether it has audio."""
 
     spans: int
     sound: bool
 
 
-def look(source: Path) -> Found:
+def probe_recording(source: Path) -> MediaInfo:
     """Inspect a recording's streams and duration with ffprobe.
 
     Raises
@@ -49,22 +59,22 @@ def look(source: Path) -> Found:
     )
     kinds = {one.get("codec_type") for one in said["streams"] if not one["disposition"]["attached_pic"]}
     seconds = float(said["format"].get("duration", 0))
-    if not kinds & {"video", "audio"} or seconds > LONGEST:
+    if not kinds & {"video", "audio"} or seconds > MAX_SECONDS:
         raise Broken
-    return Found(max(math.ceil(seconds / SPAN), 1) if "video" in kinds else 0, "audio" in kinds)
+    return MediaInfo(max(math.ceil(seconds / SEGMENT_SECONDS), 1) if "video" in kinds else 0, "audio" in kinds)
 
 
-def picture(source: Path, target: Path, span: int, *, last: bool) -> None:
+def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) -> None:
     """Convert one segment of the video to at most 700 kbit/s; the last segment runs to the end."""
-    length = () if last else ("-t", str(SPAN))
+    length = () if last else ("-t", str(SEGMENT_SECONDS))
     run_ffmpeg_tool(
-        "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SPAN), "-i", source, *length, *STRIP_METADATA_ARGS,
+        "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SEGMENT_SECONDS), "-i", source, *length, *STRIP_METADATA_ARGS,
         "-map", "0:V:0", "-vf", _SMALLER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28", "-maxrate", "700k",
         "-bufsize", "1400k", "-pix_fmt", "yuv420p", "-profile:v", "main", "-threads", "1", "-f", "mp4", target,
     )  # fmt: skip
 
 
-def sound(source: Path, target: Path) -> None:
+def convert_audio_to_mp3(source: Path, target: Path) -> None:
     """Convert the audio to mono MP3 at a constant 64 kbit/s and 44.1 kHz, which the simplest players read."""
     run_ffmpeg_tool(
         "ffmpeg", "-y", *SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *STRIP_METADATA_ARGS, "-ac", "1", "-ar", "44100", "-c:a", "libmp3lame",
@@ -72,7 +82,7 @@ def sound(source: Path, target: Path) -> None:
     )  # fmt: skip
 
 
-def join(spans: Sequence[Path], source: Path, listing: Path, target: Path) -> None:
+def join_video_segments(spans: Sequence[Path], source: Path, listing: Path, target: Path) -> None:
     """Join video segments and the source's audio into an MP4 that can play before it has fully loaded."""
     listing.write_text("".join(f"file {path.name}\n" for path in spans), encoding="utf-8")
     run_ffmpeg_tool(

@@ -23,16 +23,16 @@ SOURCE = "source"
 
 def get_working_folder() -> Path:
     """Return the folder in which ffmpeg reads and writes on this machine."""
-    return films.folder() if storage.is_storage_local() else Path(settings.HOME) / "tmp" / films.FOLDER
+    return films.get_recordings_folder() if storage.is_storage_local() else Path(settings.HOME) / "tmp" / films.FOLDER
 
 
-def get_path(upload: UUID, what: str = SOURCE) -> Path:
+def get_part_path(upload: UUID, what: str = SOURCE) -> Path:
     """Return the local path of an upload's temporary file, which exists once made or fetched."""
     return get_working_folder() / f"{upload.hex}-{what}.part"
 
 
-def _name(upload: UUID, what: str) -> str:
-    return films.get_name(f"{upload.hex}-{what}.part")
+def _get_part_storage_name(upload: UUID, what: str) -> str:
+    return films.get_recording_storage_name(f"{upload.hex}-{what}.part")
 
 
 def count_free_bytes() -> int:
@@ -41,62 +41,62 @@ def count_free_bytes() -> int:
     return shutil.disk_usage(get_working_folder()).free
 
 
-def count_received(upload: UUID) -> int:
+def count_received_bytes(upload: UUID) -> int:
     """Return how many bytes of an upload have arrived."""
     if storage.is_storage_local():
-        return storage.get_file_size(_name(upload, SOURCE))
-    return int(storage.read_file(_name(upload, "received")) or 0)
+        return storage.get_file_size(_get_part_storage_name(upload, SOURCE))
+    return int(storage.read_file(_get_part_storage_name(upload, "received")) or 0)
 
 
 def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: int) -> None:
     """Append data at `offset` unless the upload would exceed its size; the caller holds the lesson's lock."""
     if storage.is_storage_local():
-        with get_path(upload).open("ab") as source:
+        with get_part_path(upload).open("ab") as source:
             source.writelines(pieces)
             if source.tell() > size:
                 source.truncate(offset)
-        fsync_path(get_path(upload))
+        fsync_path(get_part_path(upload))
         return
     with TemporaryFile() as file:
         file.writelines(pieces)
         file.flush()
         if (end := offset + file.tell()) <= size:
-            storage.save_file(_name(upload, f"from{offset}"), file)
-            storage.save_file(_name(upload, "received"), str(end).encode())
+            storage.save_file(_get_part_storage_name(upload, f"from{offset}"), file)
+            storage.save_file(_get_part_storage_name(upload, "received"), str(end).encode())
 
 
-def fetch_source(upload: UUID, size: int) -> Path:
+def fetch_upload_source(upload: UUID, size: int) -> Path:
     """Return the local path of a complete upload, assembling it from the object store if needed."""
-    path = get_path(upload)
+    path = get_part_path(upload)
     if not storage.is_storage_local() and not (path.is_file() and path.stat().st_size == size):
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         with path.open("wb") as file:
             while file.tell() < size:
-                file.writelines(storage.read_file_chunks(_name(upload, f"from{file.tell()}")))
+                file.writelines(storage.read_file_chunks(_get_part_storage_name(upload, f"from{file.tell()}")))
     return path
 
 
 def store_step_result(upload: UUID, what: str) -> None:
     """Store the output of a conversion step for whichever server runs the last step."""
     if storage.is_storage_local():
-        fsync_path(get_path(upload, what))
+        fsync_path(get_part_path(upload, what))
         return
-    with get_path(upload, what).open("rb") as file:
-        storage.save_file(_name(upload, what), file)
+    with get_part_path(upload, what).open("rb") as file:
+        storage.save_file(_get_part_storage_name(upload, what), file)
 
 
 def fetch_step_result(upload: UUID, what: str) -> Path:
     """Return the local path of an earlier conversion step's output, downloading it if needed."""
     if not storage.is_storage_local():
-        storage.copy_to_local_path(_name(upload, what), get_path(upload, what))
-    return get_path(upload, what)
+        storage.copy_to_local_path(_get_part_storage_name(upload, what), get_part_path(upload, what))
+    return get_part_path(upload, what)
 
 
 def discard_upload_files(upload: UUID) -> None:
     """Delete all temporary files of an upload, locally and in the storage."""
     for path in get_working_folder().glob(f"{upload.hex}-*.part"):
         path.unlink(missing_ok=True)
-    for file in storage.list_files(films.get_name(f"{upload.hex}-")):
+    for file in storage.list_files(films.get_recording_storage_name(f"{upload.hex}-")):
         storage.delete_file(file.name)
 
 

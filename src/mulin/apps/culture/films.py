@@ -21,22 +21,22 @@ FOLDER, URL = "lessons", "/films/"
 NAME = re.compile(r"[0-9a-f]{64}\.mp[34](\.part)?")
 
 
-def folder() -> Path:
+def get_recordings_folder() -> Path:
     """Return the folder of all recordings when the storage is the file system."""
     return Path(settings.MEDIA_ROOT) / FOLDER
 
 
-def get_name(recording: str) -> str:
+def get_recording_storage_name(recording: str) -> str:
     """Return a recording's name in the storage."""
     return f"{FOLDER}/{recording}"
 
 
-def get_size(recording: str) -> int:
+def get_recording_size(recording: str) -> int:
     """Return a recording's size in bytes, or 0 if it is missing."""
-    return storage.get_file_size(get_name(recording)) if recording else 0
+    return storage.get_file_size(get_recording_storage_name(recording)) if recording else 0
 
 
-def keep(path: Path, ending: str) -> str:
+def store_recording(path: Path, ending: str) -> str:
     """Store a finished file under its SHA-256 hash and return that name.
 
     The original file stays, for a job that starts again.
@@ -46,54 +46,54 @@ def keep(path: Path, ending: str) -> str:
         if storage.is_storage_local():
             with suppress(OSError):  # a disk without links gets a copy
                 fsync_path(path)
-                (folder() / name).hardlink_to(path)
-                fsync_path(folder())
-        if not get_size(name):
-            storage.save_file(get_name(name), file)
+                (get_recordings_folder() / name).hardlink_to(path)
+                fsync_path(get_recordings_folder())
+        if not get_recording_size(name):
+            storage.save_file(get_recording_storage_name(name), file)
     return name
 
 
-def public() -> Path | None:
+def get_proxy_folder() -> Path | None:
     """Return the folder from which the proxy serves recordings, or None if none is configured."""
     return Path(settings.MULIN_FILMS) if settings.MULIN_FILMS else None
 
 
-def address(name: str) -> str:
+def get_recording_url(name: str) -> str:
     """Return the URL at which the proxy serves a recording, or an empty string if it does not."""
-    there = public()
+    there = get_proxy_folder()
     return f"{URL}{name}" if name and there and (there / name).is_file() else ""
 
 
-def offer(names: Collection[str]) -> None:
+def copy_recordings_to_proxy(names: Collection[str]) -> None:
     """Copy the named recordings to the proxy's folder if they are missing there."""
-    there = public()
+    there = get_proxy_folder()
     for name in names:
-        if there and not address(name) and get_size(name):
+        if there and not get_recording_url(name) and get_recording_size(name):
             # Copied under a temporary name and then renamed, so that a recording's URL never serves half a file.
             half = there / f"{name}.part"
             try:
-                storage.copy_to_local_path(get_name(name), half)
+                storage.copy_to_local_path(get_recording_storage_name(name), half)
                 half.chmod(0o644)
                 half.replace(there / name)
             finally:
                 half.unlink(missing_ok=True)
 
 
-def remove_strays(files: Iterable[storage.StoredFile], known: Collection[str], before: datetime) -> None:
+def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[str], before: datetime) -> None:
     """Delete stored files older than `before` that belong to no known recording or upload.
 
     Newer ones may belong to a row that is still being written.
     """
     for file in files:
         with suppress(FileNotFoundError):
-            stray = file.name.removeprefix(get_name("")).partition("-")[0] not in known
+            stray = file.name.removeprefix(get_recording_storage_name("")).partition("-")[0] not in known
             if stray and storage.get_storage_backend().get_created_time(file.name) < before:
                 storage.delete_file(file.name)
 
 
-def offer_only(names: Collection[str]) -> None:
+def prune_proxy_folder(names: Collection[str]) -> None:
     """Delete all but the named recordings from the proxy's folder; files not named like recordings stay."""
-    there = public()
+    there = get_proxy_folder()
     for path in there.glob("*.mp*") if there else ():
         if NAME.fullmatch(path.name) and path.name.removesuffix(".part") not in names:
             path.unlink(missing_ok=True)

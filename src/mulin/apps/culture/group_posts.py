@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.queries import lists
-from mulin.apps.culture.queries.activities import File
+from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import wording
 from mulin.core import group_posts
 from mulin.core.gate import Viewer
@@ -23,34 +23,43 @@ from mulin.core.workbench import Link
 MOST_DATES, MOST_CODES = 4, 120
 
 
-def _list_dates(file: File) -> Iterator[tuple[str, str]]:
+def _list_date_facts(file: ActivityDetails) -> Iterator[tuple[str, str]]:
     """Yield the labelled lines for an activity's next dates, their rooms, and coming cancelled dates."""
     own = [slot.row for slot in file.slots if slot.activity == file.row]
     coming = [row for row in own if row.ends_at > file.now]
     held = [row for row in coming if not row.cancelled]
     shown, rooms = held[:MOST_DATES], {row.where for row in held}
     if held:
-        spans = [f"{wording.span(row.starts_at, row.ends_at)} {row.where if len(rooms) > 1 else ''}" for row in shown]
-        hours = {wording.hours(row.starts_at, row.ends_at) for row in held}
+        spans = [
+            f"{wording.format_day_and_hours(row.starts_at, row.ends_at)} {row.where if len(rooms) > 1 else ''}"
+            for row in shown
+        ]
+        hours = {wording.format_time_range(row.starts_at, row.ends_at) for row in held}
         if len(held) > 1 and len(hours) == len(rooms) == 1:  # said once, so that each date fits a line of the picture
             spans = [
                 _("每次 %(hours)s") % {"hours": hours.pop()},
-                *(wording.weekday(to_local_date(row.starts_at)) for row in shown),
+                *(wording.format_day_with_weekday(to_local_date(row.starts_at)) for row in shown),
             ]
         more = [_("后面还有 %(n)s 次") % {"n": len(held) - len(shown)}] if len(held) > len(shown) else []
         yield _("时间"), "\n".join(line.strip() for line in (*spans, *more))
     if len(rooms) == 1 and held[0].where:
         yield _("地点"), held[0].where
     if held and (cancelled := [row for row in coming if row.cancelled]):
-        yield _("不办了"), shorten_text("\n".join(wording.span(row.starts_at, row.ends_at) for row in cancelled))
+        yield (
+            _("不办了"),
+            shorten_text("\n".join(wording.format_day_and_hours(row.starts_at, row.ends_at) for row in cancelled)),
+        )
 
 
-def _describe_signing(file: File) -> str:
+def _describe_how_to_sign_up(file: ActivityDetails) -> str:
     row = file.row
     if row.places and row.closes_at and row.closes_at <= file.now:
         return _("报名已经截止。现在报，有空位就进，没有就排在候补的最后。")
     if row.places and row.closes_at:
-        return _("%(n)s 个名额，报名到 %(until)s") % {"n": row.places, "until": wording.moment(row.closes_at)}
+        return _("%(n)s 个名额，报名到 %(until)s") % {
+            "n": row.places,
+            "until": wording.format_weekday_and_time(row.closes_at),
+        }
     if row.traits.signs_up:
         return _("请先报名")
     if file.parts_to_sign_up:
@@ -58,14 +67,14 @@ def _describe_signing(file: File) -> str:
     return _("不用报名，来就是了")
 
 
-def _build_notice(file: File) -> GroupPost:
+def _build_notice_post(file: ActivityDetails) -> GroupPost:
     row = file.row
     if not file.open:
         text = (
             _("这个活动不办了。") if row.thread.state == "cancelled" else _("这个活动已经结束。") + f"\n{row.outcome}"
         )
         return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(text), call=_("看详情"))
-    facts = [*_list_dates(file), (_("报名"), _describe_signing(file))]
+    facts = [*_list_date_facts(file), (_("报名"), _describe_how_to_sign_up(file))]
     if row.traits.signs_up or file.gaps:
         facts.append((_("怎么报"), _("扫码或者点链接，写上姓名、门牌、电话就行，不用邻里卡")))
     if row.rain_plan:
@@ -76,9 +85,9 @@ def _build_notice(file: File) -> GroupPost:
     return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(row.text), facts=facts, call=call)
 
 
-def _build_draw(row: Activity) -> GroupPost:
-    tickets = lists.tickets(row)
-    lots = lists.drawn(row, tickets) if len(tickets) <= MOST_CODES else []
+def _build_draw_post(row: Activity) -> GroupPost:
+    tickets = lists.list_lottery_tickets(row)
+    lots = lists.compute_draw(row, tickets) if len(tickets) <= MOST_CODES else []
     codes = [
         (_("抽中的报名号"), _("、").join(sorted(lot.ticket.code for lot in lots if lot.placed))),
         (_("候补，按先后"), _("、").join(lot.ticket.code for lot in lots if not lot.placed)),
@@ -94,18 +103,18 @@ def _build_draw(row: Activity) -> GroupPost:
     )
 
 
-def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
+def build_activity_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield an activity's chat posts: the draw result while dates are still to come, then the notice."""
-    file = File(Activity.objects.select_related("thread").get(thread=thread), now)
+    file = ActivityDetails(Activity.objects.select_related("thread").get(thread=thread), now)
     if file.row.day_code and file.open:
-        yield _build_draw(file.row)
-    yield _build_notice(file)
+        yield _build_draw_post(file.row)
+    yield _build_notice_post(file)
 
 
 def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[Link]:
     """Yield an organiser's links to print or post the wall notice and to return to the activity."""
     row = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
-    if not policies.runs(viewer, row, to_local_date(now)):
+    if not policies.may_run_activity(viewer, row, to_local_date(now)):
         return
     record = reverse("culture:keep", args=[row.number])
     if row.stage == Activity.Stage.DRAWN and not row.posted_on:
@@ -115,5 +124,5 @@ def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[L
     yield Link(_("管理活动"), record, "calendar-days")
 
 
-def register() -> None:
-    group_posts.register("activity", build_posts, list_next_steps)
+def register_group_posts() -> None:
+    group_posts.register("activity", build_activity_posts, list_next_steps)

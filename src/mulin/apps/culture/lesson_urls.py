@@ -8,10 +8,10 @@ from mulin.apps.culture.desk import lessons as desk
 from mulin.apps.culture.views import lessons as views
 
 urlpatterns: list[URLPattern] = [
-    path("lessons/", views.lessons, name="lessons"),
-    path("lessons/<str:number>/", views.lesson, name="lesson"),
-    path("lessons/<str:number>/<slug:name>/", views.file, name="lesson_file"),
-    path("desk/lessons/", desk.desk, name="lessons_desk"),
-    path("desk/lessons/<str:number>/", desk.keep, name="lesson_keep"),
-    path("desk/lessons/<str:number>/piece/", desk.piece, name="lesson_piece"),
+    path("lessons/", views.list_lessons, name="lessons"),
+    path("lessons/<str:number>/", views.show_lesson, name="lesson"),
+    path("lessons/<str:number>/<slug:name>/", views.download_lesson_file, name="lesson_file"),
+    path("desk/lessons/", desk.list_managed_lessons, name="lessons_desk"),
+    path("desk/lessons/<str:number>/", desk.manage_lesson, name="lesson_keep"),
+    path("desk/lessons/<str:number>/piece/", desk.upload_recording_chunk, name="lesson_piece"),
 ]

@@ -23,9 +23,9 @@ from mulin.core.records import checks, entry_text, owed
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import group_entries_by_thread
 
-TIME = timedelta(days=3)  # to review or rework one; a local custom
+REVIEW_PERIOD = timedelta(days=3)  # to review or rework one; a local custom
 PUBLIC = Q(state=Lesson.State.PUBLISHED)
-TELL = {
+ENTRY_TEXTS = {
     "lesson_begun": _("在写空中课堂的一课"),
     "lesson_sent": _("一课写好了，请别人看"),
     "lesson_published": _("空中课堂发布了一课"),
@@ -52,7 +52,7 @@ class LessonPolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(verb, row.place.path)
 
 
-def _check() -> Iterator[int | checks.Finding]:
+def _verify_lessons() -> Iterator[int | checks.Finding]:
     """Verify each lesson's state and published content against its last entry, without reading its files."""
     last = {
         thread: lines[-1]
@@ -67,37 +67,37 @@ def _check() -> Iterator[int | checks.Finding]:
         yield 1
 
 
-def _handed_in(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
+def _list_lessons_to_review(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
     # Nobody may publish a lesson that she helped to write.
     rows = Lesson.objects.filter(state=Lesson.State.REVIEW).exclude(writers__contains=viewer.ref)
     return gate.filter_visible(rows, viewer, "desk")
 
 
-def _to_mend(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
+def _list_lessons_to_revise(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
     rows = Lesson.objects.filter(state=Lesson.State.DRAFT, writers__contains=viewer.ref).exclude(note="", problem="")
     return gate.filter_visible(rows, viewer, "desk")
 
 
-def _showing(person: Person) -> QuerySet[Lesson]:
+def _list_lessons_showing_person(person: Person) -> QuerySet[Lesson]:
     return Lesson.objects.filter(shown=person)
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _showing(person).select_related("thread").order_by("pk"):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for row in _list_lessons_showing_person(person).select_related("thread").order_by("pk"):
         yield PersonalDataRow(row.published_at, str(_("有您的录像或录音")), row.title, row.number)
 
 
-def register() -> None:
+def register_lessons() -> None:
     gate.register(Lesson, LessonPolicy())
-    uploading.register()
-    entry_text.register([THREAD], lambda line: (str(TELL[line.verb]), ""))
-    checks.register(checks.Check("空中课堂", Lesson.objects.count, _check))
+    uploading.register_recording_jobs()
+    entry_text.register([THREAD], lambda line: (str(ENTRY_TEXTS[line.verb]), ""))
+    checks.register(checks.Check("空中课堂", Lesson.objects.count, _verify_lessons))
     task = partial(
         owed.TaskType,
         text="title",
         key="thread__number",
         day="thread__changed_at",
-        due=lambda day: day + TIME,
+        due=lambda day: day + REVIEW_PERIOD,
     )
     owed.register(
         task(
@@ -105,7 +105,7 @@ def register() -> None:
             title=_("审核课时"),
             url=lambda key: reverse("culture:lesson_keep", args=[key], query={"do": "publish"}),
             verb=PUBLISH,
-            rows=_handed_in,
+            rows=_list_lessons_to_review,
             place="place__path",
         ),
         task(
@@ -113,16 +113,18 @@ def register() -> None:
             title=_("修改课时"),
             url=lambda key: reverse("culture:lesson_keep", args=[key]),
             verb=WRITE,
-            rows=_to_mend,
+            rows=_list_lessons_to_revise,
             place="place__path",
         ),
     )
     personal_data.register(
         "lessons",
         _("空中课堂"),
-        lines=_lines,
-        fates=lambda person: [ErasureOutcome(_showing(person))],
-        erase=lambda person, _by, now: ErasureResult(actions.take_back(_showing(person), now=now)),
+        lines=_list_personal_data_rows,
+        fates=lambda person: [ErasureOutcome(_list_lessons_showing_person(person))],
+        erase=lambda person, _by, now: ErasureResult(
+            actions.withdraw_lesson_recordings(_list_lessons_showing_person(person), now=now)
+        ),
         covers=["culture.Lesson"],
         rank=36,
     )

@@ -11,9 +11,14 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import date_notices, places, restoring
-from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, name_leader_vacancy, spoken
+from mulin.apps.culture.actions.holding import (
+    ActivityTransaction,
+    activity_transaction,
+    format_leader_vacancy_key,
+    format_spoken_time,
+)
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.queries.unchecked import list_unchecked_guests
 from mulin.core.gate import SYSTEM
@@ -33,16 +38,16 @@ from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
 
 State = SignUp.State
-BETTER = (State.IN, State.OFFERED, State.ENTERED, State.WAITING)
+STATES_BEST_FIRST = (State.IN, State.OFFERED, State.ENTERED, State.WAITING)
 
 
-def find_coming(now: datetime) -> QuerySet[SignUp]:
+def list_upcoming_sign_ups(now: datetime) -> QuerySet[SignUp]:
     """Return the active sign-ups for activities and shifts that are still to come."""
     ahead = Occasion.objects.filter(activity=OuterRef("activity"), ends_at__gt=now)
     return SignUp.objects.filter(Q(occasion__ends_at__gt=now) | Q(Exists(ahead), occasion=None), state__in=ACTIVE)
 
 
-def _find_led(now: datetime) -> QuerySet[Activity]:
+def _list_upcoming_activities(now: datetime) -> QuerySet[Activity]:
     family = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
     return Activity.objects.filter(Exists(Occasion.objects.filter(family, cancelled=False, ends_at__gt=now)))
 
@@ -52,7 +57,7 @@ def _end_sign_ups(work: DepartureContext) -> None:
 
     The person's own messages are kept on hold, and are pending again if the departure was a mistake.
     """
-    hers = find_coming(work.now).filter(person=work.person).select_related("activity__thread", "occasion")
+    hers = list_upcoming_sign_ups(work.now).filter(person=work.person).select_related("activity__thread", "occasion")
     for row in hers.order_by("activity", "pk"):
         with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             activity = held.activity
@@ -62,7 +67,7 @@ def _end_sign_ups(work: DepartureContext) -> None:
             SignUp.objects.filter(pk=row.pk).update(state=State.GONE, untold=False)
             if row.occasion:
                 leader = activity.leader or (activity.parent.leader if activity.parent else None)
-                shift = f"“{activity.title}”：{spoken(row.occasion.starts_at)}的一场"
+                shift = f"“{activity.title}”：{format_spoken_time(row.occasion.starts_at)}的一场"
                 text, undone = f"{shift}，有一位帮手来不了，又缺人了。", f"{shift}，那位帮手照旧来。"
                 work.notify_affected([leader] if leader else [], text, undone=undone, subject=str(row.uuid))
             elif row.first:
@@ -73,7 +78,7 @@ def _end_sign_ups(work: DepartureContext) -> None:
                     undone=f"“{activity.title}”：先前通知错了，替您报名的那一位没有退出。",
                     subject=str(row.uuid),
                 )
-            places.catch_up(held)
+            places.advance_lottery(held)
 
 
 def _restore_sign_ups(work: DepartureUndoContext) -> None:
@@ -86,16 +91,16 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
         with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             if work.mistake and not twin.exists():
                 if (dates.filter(pk=row.occasion_id) if row.occasion_id else dates).exists():
-                    restoring.restore(held, row, state, since=work.since, offered=offered)
-                    places.catch_up(held)
+                    restoring.restore_sign_up(held, row, state, since=work.since, offered=offered)
+                    places.advance_lottery(held)
                 row.refresh_from_db()
-                _report_restored(work, held, row, state)
+                _report_restored_sign_up(work, held, row, state)
             else:
                 personal.withdraw_pending_notes([places.about(row)], now=work.now)
-            date_notices.drop_unconcerned(held, [row.person])
+            date_notices.drop_date_notices_for_leavers(held, [row.person])
 
 
-def _report_restored(work: DepartureUndoContext, held: ActivityTransaction, row: SignUp, before: str) -> None:
+def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransaction, row: SignUp, before: str) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
     said, text = {"title": held.activity.title}, ""
     if row.state == State.GONE:
@@ -118,19 +123,21 @@ def _report_restored(work: DepartureUndoContext, held: ActivityTransaction, row:
         held.notify_people([(row.person, places.about(row), text)])
 
 
-def _end_leading(work: DepartureContext) -> None:
-    for activity in _find_led(work.now).filter(leader=work.person).select_related("thread").order_by("pk"):
+def _remove_departing_leader(work: DepartureContext) -> None:
+    for activity in (
+        _list_upcoming_activities(work.now).filter(leader=work.person).select_related("thread").order_by("pk")
+    ):
         work.update_rows(Activity.objects.filter(pk=activity.pk), leader=None)
         work.add_undo_note([activity.pk, work.person.pk])
-        subject = name_leader_vacancy(activity)
+        subject = format_leader_vacancy_key(activity)
         work.open_vacancy(
             subject,
             f"{activity.title} 老师或带队人",
             place_path=activity.place_path,
             url=reverse("culture:keep", args=[activity.number], query={"do": "words"}),
-            url_verb=VERB,
+            url_verb=RUN_PERMISSION,
         )
-        listed = find_coming(work.now).filter(activity=activity).values("person")
+        listed = list_upcoming_sign_ups(work.now).filter(activity=activity).values("person")
         work.notify_affected(
             Person.with_guests.filter(pk__in=listed).order_by("pk"),
             date_notices.word_vacancy(activity.title),
@@ -139,25 +146,25 @@ def _end_leading(work: DepartureContext) -> None:
         )
 
 
-def _restore_leading(work: DepartureUndoContext) -> None:
+def _restore_leader(work: DepartureUndoContext) -> None:
     for key, leader in work.notes:
         activity = Activity.objects.select_related("leader").get(pk=key)
         if activity.leader and activity.leader_id != leader:
-            work.replaced.add(name_leader_vacancy(activity))
+            work.replaced.add(format_leader_vacancy_key(activity))
             said = _("“%(title)s”已改由%(name)s带，没有恢复。要换回来，请编辑活动。")
             work.add_warning(said % {"title": activity.title, "name": activity.leader.name})
     work.put_back()
 
 
-def _rank(row: SignUp) -> tuple[int, bool, int, int]:
-    return BETTER.index(State(row.state)), row.rank is None, row.rank or 0, row.pk
+def _compute_sign_up_sort_key(row: SignUp) -> tuple[int, bool, int, int]:
+    return STATES_BEST_FIRST.index(State(row.state)), row.rank is None, row.rank or 0, row.pk
 
 
-def keep_one_place(work: MergeContext) -> None:
+def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     """Keep one sign-up per list for a merged person: the one in the better state, then with the better rank."""
     both = SignUp.objects.filter(person__in=(work.kept, work.other), state__in=ACTIVE)
     seen = set()
-    for row in sorted(both, key=_rank):
+    for row in sorted(both, key=_compute_sign_up_sort_key):
         if (row.activity_id, row.occasion_id) in seen:
             work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
             personal.withdraw_pending_notes([places.about(row)], now=work.now)
@@ -166,41 +173,49 @@ def keep_one_place(work: MergeContext) -> None:
 
 def offer_freed_places(work: MergeContext) -> None:
     """Offer the places that a merge has freed to the next people on the waiting list."""
-    coming = find_coming(work.now).filter(person=work.kept, activity__places__isnull=False)
+    coming = list_upcoming_sign_ups(work.now).filter(person=work.kept, activity__places__isnull=False)
     for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
         with activity_transaction(number, by=SYSTEM, now=work.now) as held:
-            places.catch_up(held)
+            places.advance_lottery(held)
 
 
-def fit_parted(work: MergeContext) -> None:
+def refit_sign_ups_after_unmerge(work: MergeContext) -> None:
     """Fit both people's sign-ups back in after a merge is undone; the dropped one yields if its place is gone."""
-    rows = list(find_coming(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread"))
+    rows = list(
+        list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
+    )
     firsts: dict[tuple[int, int | None], SignUp] = {}
-    for row in sorted(rows, key=_rank):
+    for row in sorted(rows, key=_compute_sign_up_sort_key):
         if firsts.setdefault((row.activity_id, row.occasion_id), row) is row:
             continue
         with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             SignUp.objects.filter(pk=row.pk).update(state=State.GONE)
-            restoring.restore(held, row, row.state, since=work.since or work.now)
-            places.catch_up(held)
+            restoring.restore_sign_up(held, row, row.state, since=work.since or work.now)
+            places.advance_lottery(held)
             before = row.state
             row.refresh_from_db()
-            _report_restored(DepartureUndoContext(work.now, [], [], work.by, work.now, work.said), held, row, before)
+            _report_restored_sign_up(
+                DepartureUndoContext(work.now, [], [], work.by, work.now, work.said), held, row, before
+            )
 
 
-def _preview(person: Person, now: datetime) -> Iterator[str]:
-    for title in _find_led(now).filter(leader=person).order_by("pk").values_list("title", flat=True):
+def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+    for title in _list_upcoming_activities(now).filter(leader=person).order_by("pk").values_list("title", flat=True):
         yield _("担任老师或带队人：%(title)s") % {"title": title}
-    for title in find_coming(now).filter(person=person).order_by("pk").values_list("activity__title", flat=True):
+    for title in (
+        list_upcoming_sign_ups(now).filter(person=person).order_by("pk").values_list("activity__title", flat=True)
+    ):
         yield _("报名：%(title)s") % {"title": title}
 
 
 def _find_successor_page(group: Group) -> tuple[str, str] | None:
     number = Association.objects.filter(group=group).values_list("thread__number", flat=True).first()
-    return (reverse("culture:association_keep", args=[number], query={"do": "lead"}), VERB) if number else None
+    return (
+        (reverse("culture:association_keep", args=[number], query={"do": "lead"}), RUN_PERMISSION) if number else None
+    )
 
 
-def _find_active_guests(since: datetime) -> QuerySet[Any, Any]:
+def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
     recent = Occasion.objects.filter(ends_at__gte=since)
     found = Q(pk__in=SignUp.objects.filter(activity__in=recent.values("activity")).values("person"))
     found |= Q(pk__in=Presence.objects.filter(occasion__in=recent).values("person"))
@@ -209,7 +224,7 @@ def _find_active_guests(since: datetime) -> QuerySet[Any, Any]:
 
 
 groups.register_successor_page("culture", _find_successor_page)
-guests.register_activity_source("culture", _find_active_guests)
+guests.register_activity_source("culture", _list_active_guest_ids)
 guests.register_namesake_check("culture", list_unchecked_guests)
 life_events.register(
     "activities",
@@ -218,7 +233,7 @@ life_events.register(
             build_ending_link(
                 "culture.SignUp.person",
                 "her place is offered to the next, and her shifts are open again",
-                find_coming,
+                list_upcoming_sign_ups,
                 OnMerge.ONE,
                 once=("activity", "occasion"),
             ),
@@ -228,7 +243,7 @@ life_events.register(
         end=_end_sign_ups,
         undo=_restore_sign_ups,
         returns=True,
-        preview=_preview,
+        preview=_preview_departure,
     ),
 )
 life_events.register(
@@ -236,10 +251,12 @@ life_events.register(
     LifeEventHandlers(
         links=(
             build_ending_link(
-                "culture.Activity.leader", "those who signed up are told, and a successor is sought", _find_led
+                "culture.Activity.leader",
+                "those who signed up are told, and a successor is sought",
+                _list_upcoming_activities,
             ),
         ),
-        end=_end_leading,
-        undo=_restore_leading,
+        end=_remove_departing_leader,
+        undo=_restore_leader,
     ),
 )

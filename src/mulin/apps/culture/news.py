@@ -9,10 +9,10 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import translation
 
-from mulin.apps.culture.actions.holding import spoken
+from mulin.apps.culture.actions.holding import format_spoken_time
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import lists
-from mulin.apps.culture.queries.activities import File
+from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import kinds, wording
 from mulin.core import costs, news
 from mulin.core.records import money
@@ -21,7 +21,7 @@ from mulin.core.records.days import to_local_date
 AHEAD = timedelta(days=45)
 
 
-def _piece(row: Activity, key: str, title: str, text: list[str], weight: int) -> news.Story:
+def _build_story(row: Activity, key: str, title: str, text: list[str], weight: int) -> news.Story:
     return news.Story(
         key=f"{key}:{row.number}",
         section=news.HELP,
@@ -34,7 +34,7 @@ def _piece(row: Activity, key: str, title: str, text: list[str], weight: int) ->
     )
 
 
-def _held(file: File, span: news.NewsPeriod) -> news.Story:
+def _build_report_story(file: ActivityDetails, span: news.NewsPeriod) -> news.Story:
     row = file.row
     there = [slot for slot in file.slots if span.since < slot.row.starts_at <= span.until]
     held = [slot for slot in there if slot.row.came]
@@ -46,11 +46,11 @@ def _held(file: File, span: news.NewsPeriod) -> news.Story:
     if row.hoped and whole:
         text[0] += f"，原来希望来{row.hoped}人次"
     if row.day_code and held[0] == next(slot for slot in file.slots if slot.row.came):
-        wanted = sum(one.people for one in lists.tickets(row))
+        wanted = sum(one.people for one in lists.list_lottery_tickets(row))
         text.append(f"{wanted}位报名，{row.drawn_for}个名额是抽签定的；没抽中的，下次多一支签")
     if helped := sum(slot.helped for slot in held):
         minutes = sum(slot.helped * slot.row.minutes for slot in held)
-        text.append(f"邻居来帮忙{helped}人次，一共{wording.length(minutes).replace(' ', '')}")
+        text.append(f"邻居来帮忙{helped}人次，一共{wording.format_duration(minutes).replace(' ', '')}")
     off = {
         (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why): None
         for slot in there
@@ -59,16 +59,18 @@ def _held(file: File, span: news.NewsPeriod) -> news.Story:
     text += [f"{day}的安排取消了：{why}" for day, why in off]
     if whole and (went := money.compute_money_totals(file.money).went):
         text.append(f"一共花了{costs.format_hundredths(went)}元，每一笔都可以查")
-    return _piece(
+    return _build_story(
         row, "held", f"{row.title}：{counted}", [*text, row.outcome if whole else ""], 7 if row.traits.whole else 4
     )
 
 
-def _coming(file: File) -> news.Story:
+def _build_invitation_story(file: ActivityDetails) -> news.Story:
     row, first = file.row, next(slot.row for slot in file.slots if slot.open)
-    text = [f"{spoken(first.starts_at)}，{first.where}", row.text]
+    text = [f"{format_spoken_time(first.starts_at)}，{first.where}", row.text]
     if row.closes_at and row.closes_at > file.now:
-        text.append(f"{row.places}个名额，{spoken(row.closes_at)}以前到窗口或者打电话报名。先报后报一样，人多就抽签")
+        text.append(
+            f"{row.places}个名额，{format_spoken_time(row.closes_at)}以前到窗口或者打电话报名。先报后报一样，人多就抽签"
+        )
     elif row.traits.signs_up:
         text.append("报名已经截止，现在报要看有没有空位" if row.closes_at else "请先到窗口或者打电话报名")
     elif file.parts_to_sign_up:
@@ -78,21 +80,21 @@ def _coming(file: File) -> news.Story:
         text.append("不用报名，来就是了")
     if gap := sum(slot.gap for slot in file.gaps):
         text.append(f"还缺帮手{gap}人次")
-    return _piece(row, "coming", f"请您来：{row.title}", text, 5)
+    return _build_story(row, "coming", f"请您来：{row.title}", text, 5)
 
 
-def _pieces(span: news.NewsPeriod) -> Iterator[news.Story]:
+def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     near = Q(place_path__startswith=span.path) | Q(place_path=span.path.partition("/")[0] + "/")
-    rows = Activity.objects.filter(near, parent=None).exclude(kind__in=kinds.having("regular"))
+    rows = Activity.objects.filter(near, parent=None).exclude(kind__in=kinds.list_kinds_with_trait("regular"))
     rows = rows.select_related("thread", "place", "group").order_by("pk")
     held = Occasion.objects.filter(came__gt=0, starts_at__gt=span.since, starts_at__lte=span.until)
     for row in rows.filter(Q(pk__in=held.values("activity")) | Q(pk__in=held.values("activity__parent"))):
-        yield _held(File(row, span.until), span)
+        yield _build_report_story(ActivityDetails(row, span.until), span)
     soon = Occasion.objects.filter(cancelled=False, starts_at__gt=span.until, starts_at__lt=span.until + AHEAD)
     invites = Q(stage=Activity.Stage.OPEN) | Q(places=None)
     for row in () if span.past else rows.filter(invites, pk__in=soon.values("activity")):
-        yield _coming(File(row, span.until))
+        yield _build_invitation_story(ActivityDetails(row, span.until))
 
 
-def register() -> None:
-    news.register("activities", _pieces)
+def register_news() -> None:
+    news.register("activities", _list_activity_stories)

@@ -25,55 +25,61 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions.holding import CANCELLED
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.policies import VERB
-from mulin.apps.culture.queries.activities import ACTIVE, counted, short_of_helpers
-from mulin.apps.culture.queries.rolls import unvouched
-from mulin.apps.culture.queries.unchecked import list_due
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries.activities import ACTIVE, build_count_subquery, list_understaffed_occasions
+from mulin.apps.culture.queries.rolls import list_unconfirmed_shifts
+from mulin.apps.culture.queries.unchecked import list_sign_ups_needing_check
 from mulin.apps.culture.rules import kinds
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 
 SOON, A_WEEK = timedelta(days=3), timedelta(days=7)
-ONE = Concat("activity__thread__number", Value("/"), Cast("order", TextField()), output_field=TextField())
+OCCASION_KEY = Concat("activity__thread__number", Value("/"), Cast("order", TextField()), output_field=TextField())
 
 
-def _here(viewer: Viewer) -> Q:
-    return viewer.build_scope_filter(VERB, "activity__place_path")
+def _build_scope_filter(viewer: Viewer) -> Q:
+    return viewer.build_scope_filter(RUN_PERMISSION, "activity__place_path")
 
 
-def _unrolled(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
+def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
     """Return past occasions without attendance, if lottery tickets, hours or certificates depend on it."""
     helped = Exists(SignUp.objects.filter(occasion=OuterRef("pk"), state=SignUp.State.IN))
-    matters = Q(activity__kind__in=[*kinds.having("signs_up"), *kinds.having("learning")]) | Q(helped)
-    return Occasion.objects.filter(_here(viewer), matters, cancelled=False, rolled_at=None, ends_at__lte=now)
+    matters = Q(
+        activity__kind__in=[*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
+    ) | Q(helped)
+    return Occasion.objects.filter(
+        _build_scope_filter(viewer), matters, cancelled=False, rolled_at=None, ends_at__lte=now
+    )
 
 
-def _unconfirmed(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
-    rows = Occasion.objects.filter(_here(viewer), Exists(unvouched().filter(occasion=OuterRef("pk"))), ends_at__lte=now)
+def _list_occasions_to_confirm(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
+    rows = Occasion.objects.filter(
+        _build_scope_filter(viewer), Exists(list_unconfirmed_shifts().filter(occasion=OuterRef("pk"))), ends_at__lte=now
+    )
     # Whoever recorded the attendance may not confirm the shifts, and so does not get this task.
     return rows.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
 
 
-def _unreached(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
+def _list_untold_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
     """Return one sign-up for each party that has not yet heard of its offer, whose place stays empty."""
     offered = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
     earlier = offered.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
-    return offered.filter(_here(viewer), ~Exists(earlier))
+    return offered.filter(_build_scope_filter(viewer), ~Exists(earlier))
 
 
-def _list_unchecked(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
+def _list_activities_to_check(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     """Return activities with sign-ups to check, due at closing if a draw is to come, else after a day."""
-    due = list_due(now).filter(activity=OuterRef("pk"))
+    due = list_sign_ups_needing_check(now).filter(activity=OuterRef("pk"))
     next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
     earliest = Subquery(due.annotate(at=next_day).values("at")[:1])
     drawing = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")
     rows = Activity.objects.filter(
-        viewer.build_scope_filter(VERB), viewer.build_scope_filter("people.edit"), Exists(due)
+        viewer.build_scope_filter(RUN_PERMISSION), viewer.build_scope_filter("people.edit"), Exists(due)
     )
     return rows.annotate(check_by=Case(drawing, default=earliest))
 
 
-def _list_unpasted(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
+def _list_activities_without_paste(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     """Return activities with open, unfilled lists into which no chat list (接龙) has been pasted.
 
     The task ends when sign-up closes, so it is never overdue.
@@ -81,29 +87,29 @@ def _list_unpasted(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     listed = SignUp.objects.filter(occasion=None, state__in=ACTIVE)
     pasted = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
     rows = Activity.objects.filter(
-        viewer.build_scope_filter(VERB), ~Exists(pasted), stage=Activity.Stage.OPEN, closes_at__gt=now
+        viewer.build_scope_filter(RUN_PERMISSION), ~Exists(pasted), stage=Activity.Stage.OPEN, closes_at__gt=now
     )
-    rows = rows.alias(signed=counted(listed, "activity")).filter(signed__lt=F("places") - F("kept"))
+    rows = rows.alias(signed=build_count_subquery(listed, "activity")).filter(signed__lt=F("places") - F("kept"))
     return rows.exclude(thread__state=CANCELLED)
 
 
-def _link_party(key: str) -> str:
+def _build_party_url(key: str) -> str:
     number, code = key.split("/")
     return reverse("culture:sign_ups", args=[number], query={"code": code})
 
 
-def _link_action(name: str) -> Callable[[str], str]:
+def _make_action_url_builder(name: str) -> Callable[[str], str]:
     return lambda key: reverse("culture:occasion", args=key.split("/"), query={"do": name})
 
 
-def register() -> None:
-    of_one = {"verb": VERB, "text": "activity__title", "key": ONE, "place": "activity__place_path"}
+def register_tasks() -> None:
+    of_one = {"verb": RUN_PERMISSION, "text": "activity__title", "key": OCCASION_KEY, "place": "activity__place_path"}
     owed.register(
         owed.TaskType(
             name="culture.roll",
             title=_("录入点名册"),
-            rows=_unrolled,
-            url=_link_action("roll"),
+            rows=_list_occasions_missing_attendance,
+            url=_make_action_url_builder("roll"),
             day="ends_at",
             due=lambda day: day + SOON,
             covers=("culture.Occasion.ends_at",),
@@ -112,8 +118,8 @@ def register() -> None:
         owed.TaskType(
             name="culture.hours",
             title=_("确认服务时长"),
-            rows=_unconfirmed,
-            url=_link_action("confirm"),
+            rows=_list_occasions_to_confirm,
+            url=_make_action_url_builder("confirm"),
             day="ends_at",
             due=lambda day: day + A_WEEK,
             **of_one,  # type: ignore[arg-type]
@@ -121,27 +127,29 @@ def register() -> None:
         owed.TaskType(
             name="culture.helpers",
             title=_("招募帮手"),
-            rows=lambda viewer, now: short_of_helpers(now).filter(_here(viewer), starts_at__lt=now + SOON),
-            url=_link_action("help"),
+            rows=lambda viewer, now: list_understaffed_occasions(now).filter(
+                _build_scope_filter(viewer), starts_at__lt=now + SOON
+            ),
+            url=_make_action_url_builder("help"),
             day="starts_at",
             **of_one,  # type: ignore[arg-type]
         ),
         owed.TaskType(
             name="culture.offer",
             title=_("联系候补的人"),
-            verb=VERB,
-            rows=_unreached,
+            verb=RUN_PERMISSION,
+            rows=_list_untold_offers,
             day="offer_until",
             text="activity__title",
             key=Concat("activity__thread__number", Value("/"), "code", output_field=TextField()),
             place="activity__place_path",
-            url=_link_party,
+            url=_build_party_url,
         ),
         owed.TaskType(
             name="culture.check",
             title=_("核对扫码报名"),
-            verb=VERB,
-            rows=_list_unchecked,
+            verb=RUN_PERMISSION,
+            rows=_list_activities_to_check,
             day="check_by",
             text="title",
             key="thread__number",
@@ -150,8 +158,8 @@ def register() -> None:
         owed.TaskType(
             name="culture.paste",
             title=_("群里有接龙就贴进来"),
-            verb=VERB,
-            rows=_list_unpasted,
+            verb=RUN_PERMISSION,
+            rows=_list_activities_without_paste,
             day="closes_at",
             text="title",
             key="thread__number",
@@ -160,9 +168,9 @@ def register() -> None:
         owed.TaskType(
             name="culture.post",
             title=_("张贴抽签结果"),
-            verb=VERB,
+            verb=RUN_PERMISSION,
             rows=lambda viewer, _now: Activity.objects.filter(
-                viewer.build_scope_filter(VERB), stage=Activity.Stage.DRAWN, posted_on=None
+                viewer.build_scope_filter(RUN_PERMISSION), stage=Activity.Stage.DRAWN, posted_on=None
             ),
             day="closed_on",
             due=lambda day: day + timedelta(days=1),

@@ -13,7 +13,11 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions import places, signing
-from mulin.apps.culture.life_events import fit_parted, keep_one_place, offer_freed_places
+from mulin.apps.culture.life_events import (
+    drop_merged_duplicate_sign_ups,
+    offer_freed_places,
+    refit_sign_ups_after_unmerge,
+)
 from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -24,7 +28,7 @@ from mulin.core.people.models import Person, Proof
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
-def forget(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
+def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
     """Remove the personal data from sign-ups and attendance rows; return how many rows were changed."""
     personal.delete_notifications_about([places.about(row) for row in sign_ups])
     gone = presences.update(person=None, name="", sign_up=None, confirmer="")
@@ -33,11 +37,11 @@ def forget(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
     return gone + sign_ups.update(person=None, excused="", recorded_by="", **typed)
 
 
-def _certificates(person: Person) -> QuerySet[Proof]:
+def _list_certificates(person: Person) -> QuerySet[Proof]:
     return Proof.objects.filter(person=person, thread__isnull=False)
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for one in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
         text = f"{one.activity.title} {one.code} {one.get_state_display()} {one.door}".strip()
         yield PersonalDataRow(
@@ -49,26 +53,26 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
         )
     for led in Activity.objects.filter(leader=person).select_related("thread").order_by("pk"):
         yield PersonalDataRow(led.thread.opened_at, str(_("老师或者带队的人")), led.title, led.number)
-    for proof in _certificates(person).order_by("pk"):
+    for proof in _list_certificates(person).order_by("pk"):
         yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(SignUp.objects.filter(person=person))
     yield ErasureOutcome(Presence.objects.filter(person=person))
     yield ErasureOutcome(Activity.objects.filter(leader=person))
-    yield ErasureOutcome(_certificates(person))
+    yield ErasureOutcome(_list_certificates(person))
 
 
-def _erase(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
-    signing.let_go(person, now=now)
-    gone = forget(SignUp.objects.filter(person=person), Presence.objects.filter(person=person))
+def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
+    signing.cancel_future_signups(person, now=now)
+    gone = anonymize_participation(SignUp.objects.filter(person=person), Presence.objects.filter(person=person))
     return ErasureResult(
-        gone + Activity.objects.filter(leader=person).update(leader=None) + _certificates(person).delete()[0]
+        gone + Activity.objects.filter(leader=person).update(leader=None) + _list_certificates(person).delete()[0]
     )
 
 
-def _dealings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     rows = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "list").select_related("activity__thread")
     for row in rows.order_by("-signed_at", "-pk")[:most]:
         yield HistoryItem(
@@ -80,21 +84,25 @@ def _dealings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem
         )
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the export, erasure, merging and history of a person's activity data."""
     personal_data.register(
         "activities",
         _("活动的报名和到场"),
-        lines=_lines,
-        fates=_fates,
-        erase=_erase,
+        lines=_list_personal_data_rows,
+        fates=_plan_erasure,
+        erase=_erase_personal_data,
         covers=["culture.Activity", "culture.SignUp", "culture.Presence", "people.Proof"],
         rank=42,
     )
     moves = ("culture.Activity.leader", "culture.SignUp.person", "culture.Presence.person")
     names = ("culture.Occasion.recorder", "culture.Presence.confirmer")
     part = merging.MergeRules(
-        moves=moves, names=names, settle=keep_one_place, joined=offer_freed_places, parted=fit_parted
+        moves=moves,
+        names=names,
+        settle=drop_merged_duplicate_sign_ups,
+        joined=offer_freed_places,
+        parted=refit_sign_ups_after_unmerge,
     )
     merging.register("activities", part)
-    dealings.register("activities", _dealings, dealings.Topic.ACTIVITIES)
+    dealings.register("activities", _list_history_items, dealings.Topic.ACTIVITIES)

@@ -17,16 +17,16 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
 
-VERB = "activity.run"
+RUN_PERMISSION = "activity.run"
 
 
-def run(viewer: Viewer, today: date) -> QuerySet[Activity]:
+def list_activities_run_by(viewer: Viewer, today: date) -> QuerySet[Activity]:
     """Return the activities that the viewer runs, and their parts.
 
     These are the activities of the viewer's place and groups, and those that the viewer leads while living
     here.
     """
-    hers = viewer.build_scope_filter(VERB)
+    hers = viewer.build_scope_filter(RUN_PERMISSION)
     if viewer.ref == SYSTEM.ref or not hers:  # an empty condition: the verb holds everywhere
         return Activity.objects.all()
     if viewer.person or viewer.groups:
@@ -38,9 +38,9 @@ def run(viewer: Viewer, today: date) -> QuerySet[Activity]:
     return Activity.objects.filter(hers)
 
 
-def runs(viewer: Viewer, activity: Activity, today: date) -> bool:
+def may_run_activity(viewer: Viewer, activity: Activity, today: date) -> bool:
     """Return whether the viewer runs the activity on the given day."""
-    if viewer.ref == SYSTEM.ref or viewer.can(VERB, activity.place_path):
+    if viewer.ref == SYSTEM.ref or viewer.can(RUN_PERMISSION, activity.place_path):
         return True
     if not (viewer.person or viewer.groups):
         return False
@@ -51,23 +51,30 @@ def runs(viewer: Viewer, activity: Activity, today: date) -> bool:
     return bool(groups) and list_groups_managed_by(viewer, today).filter(pk__in=groups).exists()
 
 
-class PublicPolicy:
+class ActivityPolicy:
     """Permissions for activities and occasions: anybody may read them, only organisers may change them."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Return all rows, or for the purpose `run` only those of activities that the viewer runs."""
+        """Return all rows, or for the purpose `list_activities_run_by` only those of activities that the viewer runs."""
         if purpose != "run":
             return rows
         return rows.filter(
-            Q(("pk__in" if rows.model is Activity else "activity__in", run(viewer, timezone.localdate())))
+            Q(
+                (
+                    "pk__in" if rows.model is Activity else "activity__in",
+                    list_activities_run_by(viewer, timezone.localdate()),
+                )
+            )
         )
 
     def may(self, viewer: Viewer, verb: str, row: Activity | Occasion) -> bool:
         """Let anybody read; require running the activity for everything else."""
-        return verb == "read" or runs(viewer, row if isinstance(row, Activity) else row.activity, timezone.localdate())
+        return verb == "read" or may_run_activity(
+            viewer, row if isinstance(row, Activity) else row.activity, timezone.localdate()
+        )
 
 
-class NamesPolicy:
+class ParticipantPolicy:
     """Permissions for sign-ups and attendance rows; `activity` is the lookup path to a row's activity."""
 
     def __init__(self, activity: str) -> None:
@@ -76,16 +83,16 @@ class NamesPolicy:
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return the viewer's own rows, those of residents she works for, and those of activities she runs."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        residents = Q(person__isnull=False) & viewer.build_scope_filter(VERB, "person__place_path")
-        return rows.filter(own | residents | Q((self.lookup, run(viewer, timezone.localdate()))))
+        residents = Q(person__isnull=False) & viewer.build_scope_filter(RUN_PERMISSION, "person__place_path")
+        return rows.filter(own | residents | Q((self.lookup, list_activities_run_by(viewer, timezone.localdate()))))
 
     def may(self, viewer: Viewer, verb: str, row: SignUp | Presence) -> bool:  # noqa: ARG002
         """Return whether the row is visible to the viewer, whatever the permission asked for."""
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, "read").exists()
 
 
-def register() -> None:
-    gate.register(Activity, PublicPolicy())
-    gate.register(Occasion, PublicPolicy())
-    gate.register(SignUp, NamesPolicy("activity"))
-    gate.register(Presence, NamesPolicy("occasion__activity"))
+def register_policies() -> None:
+    gate.register(Activity, ActivityPolicy())
+    gate.register(Occasion, ActivityPolicy())
+    gate.register(SignUp, ParticipantPolicy("activity"))
+    gate.register(Presence, ParticipantPolicy("occasion__activity"))

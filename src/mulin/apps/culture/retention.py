@@ -9,13 +9,13 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.apps.culture.personal_data import forget
+from mulin.apps.culture.personal_data import anonymize_participation
 from mulin.core.records import retention
 
 DAYS = 1826
 
 
-def _due(now: datetime, days: int) -> QuerySet[Activity]:
+def _list_expired_activities(now: datetime, days: int) -> QuerySet[Activity]:
     recent = Occasion.objects.filter(
         activity=OuterRef("pk"), ends_at__gte=retention.compute_retention_cutoff(now, days)
     )
@@ -24,16 +24,23 @@ def _due(now: datetime, days: int) -> QuerySet[Activity]:
     return Activity.objects.filter(~Exists(recent)).filter(Exists(listed) | Exists(present)).order_by("pk")
 
 
-def _remove(rows: Sequence[Activity], _now: datetime) -> int:
-    forget(SignUp.objects.filter(activity__in=rows), Presence.objects.filter(occasion__activity__in=rows))
+def _anonymize_activities(rows: Sequence[Activity], _now: datetime) -> int:
+    anonymize_participation(
+        SignUp.objects.filter(activity__in=rows), Presence.objects.filter(occasion__activity__in=rows)
+    )
     Activity.objects.filter(pk__in=[row.pk for row in rows]).update(leader=None)
     return len(rows)
 
 
-def register() -> None:
+def register_retention() -> None:
     source = _("活动办完五年：没抽中的次数要往后带，学习证明要对得上。这是本地定的，没有法定期限")
     retention.register(
         retention.RetentionCategory(
-            "culture.names", _("活动报名和点名册上的姓名，扫码报名写的门牌"), DAYS, source, _due, _remove
+            "culture.names",
+            _("活动报名和点名册上的姓名，扫码报名写的门牌"),
+            DAYS,
+            source,
+            _list_expired_activities,
+            _anonymize_activities,
         )
     )

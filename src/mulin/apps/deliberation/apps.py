@@ -26,9 +26,9 @@ class DeliberationConfig(AppConfig):
             retention,
         )
         from mulin.apps.deliberation.actions import informing, listening  # noqa: PLC0415
-        from mulin.apps.deliberation.desk.after import extend_record  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.course import heard, posted_until  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.ticking import settled  # noqa: PLC0415
+        from mulin.apps.deliberation.desk.after import extend_meeting_record  # noqa: PLC0415
+        from mulin.apps.deliberation.queries.course import build_posting_end_subquery, build_remark_meetings_filter  # noqa: PLC0415
+        from mulin.apps.deliberation.queries.ticking import list_settled_priorities  # noqa: PLC0415
         from mulin.apps.deliberation.rules import room  # noqa: PLC0415
         from mulin.core import priorities  # noqa: PLC0415
         from mulin.core.meetings import audience, rules  # noqa: PLC0415
@@ -37,22 +37,22 @@ class DeliberationConfig(AppConfig):
         from mulin.core.meetings.views import record  # noqa: PLC0415
         from mulin.core.notifications import contacts  # noqa: PLC0415
 
-        rules.register_event_types(room.VERBS, self.label)
-        register(heard)
-        record.register(self.label, extend_record)
-        announced.register(self.label, posted_until)
-        audience.register(self.label, informing.concerned)
-        contacts.register(informing.APP, informing.contacts)
-        priorities.register(self.label, settled)
-        policies.register()
-        group_posts.register()
-        merging.register()
-        owed.register()
-        personal_data.register()
-        dealings.register()
-        retention.register()
-        entry_text.register()
-        figures.register()
-        news.register()
-        checks.register()
-        listening.subscribe()
+        rules.register_event_types(room.ROOM_EVENT_TYPES, self.label)
+        register(build_remark_meetings_filter)
+        record.register(self.label, extend_meeting_record)
+        announced.register(self.label, build_posting_end_subquery)
+        audience.register(self.label, informing.list_participant_recipients)
+        contacts.register(informing.APP, informing.get_objector_contacts)
+        priorities.register(self.label, list_settled_priorities)
+        policies.register_policies()
+        group_posts.register_group_posts()
+        merging.register_merging()
+        owed.register_tasks()
+        personal_data.register_personal_data()
+        dealings.register_history()
+        retention.register_retention()
+        entry_text.register_entry_text()
+        figures.register_figures()
+        news.register_news()
+        checks.register_checks()
+        listening.register_event_handlers()

@@ -16,16 +16,16 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _rooms() -> Iterator[int | Finding]:
+def _verify_rooms() -> Iterator[int | Finding]:
     """Replay each meeting's entries and compare its stored speeches, motions, counts and opinions."""
-    spoken = Entry.objects.filter(thread__kind="meeting", verb__in=room_rules.VERBS).values("thread")
+    spoken = Entry.objects.filter(thread__kind="meeting", verb__in=room_rules.ROOM_EVENT_TYPES).values("thread")
     meetings = {row.thread_id: row for row in Meeting.objects.filter(thread__in=spoken).select_related("thread")}
     series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
-    rows = projection.stored()
+    rows = projection.load_all_room_rows()
 
     def wrong(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
-        _state, room = room_rules.fold(lines)
-        yield from (f"会场和台账不一致：{what}" for what in projection.differences(meeting, room, rows))
+        _state, room = room_rules.compute_meeting_and_room(lines)
+        yield from (f"会场和台账不一致：{what}" for what in projection.list_room_mismatches(meeting, room, rows))
         if series.get(meeting.pk, "") != room.series:
             yield "三会和台账不一致"
 
@@ -35,23 +35,23 @@ def _rooms() -> Iterator[int | Finding]:
         )
 
 
-def _wrong_in_resolution(row: Resolution | None, lines: list[EntryData]) -> Iterator[str]:
-    state = resolution_rules.fold(lines)
+def _describe_resolution_faults(row: Resolution | None, lines: list[EntryData]) -> Iterator[str]:
+    state = resolution_rules.compute_resolution_state(lines)
     if row is None or state is None:
         yield "台账里有这个决议，决议里却没有"
     else:
-        yield from (f"决议和台账不一致：{what}" for what in holding.differences(row, state))
+        yield from (f"决议和台账不一致：{what}" for what in holding.list_resolution_mismatches(row, state))
 
 
-def _resolutions() -> Iterator[int | Finding]:
+def _verify_resolutions() -> Iterator[int | Finding]:
     """Replay each resolution's entries and compare the result with its rows."""
     rows = Resolution.objects.select_related("thread").prefetch_related("matters", "duties__owner", "objections__text")
     found = {row.thread_id: row for row in rows}
     numbers = dict(Thread.objects.filter(kind="resolution").values_list("pk", "number"))
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind="resolution")):
-        yield from report_thread_differences(numbers[thread], _wrong_in_resolution(found.get(thread), lines))
+        yield from report_thread_differences(numbers[thread], _describe_resolution_faults(found.get(thread), lines))
 
 
-def register() -> None:
-    checks.register(checks.Check("会场", Meeting.objects.count, _rooms))
-    checks.register(checks.Check("决议", Resolution.objects.count, _resolutions))
+def register_checks() -> None:
+    checks.register(checks.Check("会场", Meeting.objects.count, _verify_rooms))
+    checks.register(checks.Check("决议", Resolution.objects.count, _verify_resolutions))

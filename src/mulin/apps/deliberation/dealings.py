@@ -15,7 +15,7 @@ from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_attended_meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     rows = gate.filter_visible(Attendance.objects.filter(person=person), viewer, "list")
     for seat in rows.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
         yield HistoryItem(
@@ -28,5 +28,5 @@ def _meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem
         )
 
 
-def register() -> None:
-    dealings.register("meetings", _meetings, dealings.Topic.ACTIVITIES)
+def register_history() -> None:
+    dealings.register("meetings", _list_attended_meetings, dealings.Topic.ACTIVITIES)

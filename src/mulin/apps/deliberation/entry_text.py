@@ -17,7 +17,7 @@ from mulin.core.records.writing import EntryData
 Fact = dict[str, Any]
 
 
-def _counted(fact: Fact) -> tuple[str, str]:
+def _describe_vote_count(fact: Fact) -> tuple[str, str]:
     sums = {name: sum(row[name] for row in fact["counts"]) for name in ("yes", "no", "abstain")}
     head = {"entitled": fact["entitled"], "present": fact["present"] - fact["conflicted"]}
     said = _("通过了") if fact["passed"] else _("没有通过")
@@ -28,7 +28,7 @@ def _counted(fact: Fact) -> tuple[str, str]:
     return _("表决：%(said)s") % {"said": said}, text
 
 
-def _put_off(fact: Fact) -> tuple[str, str]:
+def _describe_duty_postponed(fact: Fact) -> tuple[str, str]:
     days = {name: format_short_date(date.fromisoformat(fact[name])) for name in ("was", "due")}
     return _("原定的 %(was)s 在决议生效以前，顺延到 %(due)s") % days, fact["what"]
 
@@ -48,8 +48,8 @@ _ROOM: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "motion_amended": lambda fact: (_("提议的人改了动议"), fact["text"]),
     "motion_withdrawn": lambda _fact: (_("动议撤回了"), ""),
     "debate_closed": lambda _fact: (_("讨论完了，准备表决"), ""),
-    "counted": _counted,
-    "count_corrected": lambda fact: (_("票数更正了：%(reason)s") % fact, " ".join(_counted(fact))),
+    "counted": _describe_vote_count,
+    "count_corrected": lambda fact: (_("票数更正了：%(reason)s") % fact, " ".join(_describe_vote_count(fact))),
     "motion_reopened": lambda _fact: (_("人数不够时的动议，重新来议"), ""),
     "options_listed": lambda fact: (
         _("列出选项，一共 %(money)s") % {"money": costs.format_amount(fact["money"])},
@@ -69,7 +69,7 @@ _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "resolution_passed": lambda fact: (_("通过了一项决议"), fact["text"]),
     "duty_set": lambda fact: (_("定了由谁办、哪天办完"), fact["what"]),
     "duty_struck": lambda fact: (_("张贴以前去掉了写错的一项"), fact["what"]),
-    "duty_put_off": _put_off,
+    "duty_put_off": _describe_duty_postponed,
     "resolution_posted": lambda fact: (_("决议贴出来了"), fact["where"]),
     "resolution_in_force": lambda _fact: (_("决议生效，各家开始办"), ""),
     "duty_done": lambda fact: (_("一项办完了"), fact["text"]),
@@ -85,14 +85,14 @@ _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "matter_reopened": lambda fact: (_("决议的一件事没有解决，重新打开"), fact["number"]),
     "resolution_revoked": lambda fact: (_("决议撤销了"), fact["reason"]),
 }
-TELL = {**_ROOM, **_RESOLUTION}
+DESCRIBERS = {**_ROOM, **_RESOLUTION}
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and text of a room or resolution entry, leaving the meeting's own entries to core."""
-    told = TELL.get(line.verb)
+    told = DESCRIBERS.get(line.verb)
     return told(line.payload) if told else meetings_entry_text.describe_meeting_entry(line)
 
 
-def register() -> None:
-    entry_text.register(("meeting", "resolution"), tell)
+def register_entry_text() -> None:
+    entry_text.register(("meeting", "resolution"), describe_deliberation_entry)

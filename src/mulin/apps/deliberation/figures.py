@@ -16,19 +16,33 @@ from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Thread
 
 
-def _held(place: str, since: date, until: date) -> QuerySet[Thread]:
+def _list_held_meeting_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
     rows = Meeting.objects.filter(
         starts_at__gte=start_of_day(since), starts_at__lt=end_of_day(until), state__in=HELD_STATES
     )
     return Thread.objects.filter(meeting__in=rows.filter(place_path__below=place))
 
 
-def _passed(place: str, since: date, until: date) -> QuerySet[Thread]:
+def _list_passed_resolution_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
     rows = Resolution.objects.filter(passed_at__gte=start_of_day(since), passed_at__lt=end_of_day(until))
     rows = rows.exclude(state=Resolution.State.REVOKED).filter(place_path__below=place)
     return Thread.objects.filter(resolution__in=rows)
 
 
-def register() -> None:
-    figures.register(QuotableFigure("meetings", _("开过的会"), lambda *asked: _held(*asked).count(), _held))
-    figures.register(QuotableFigure("resolutions", _("通过的决议"), lambda *asked: _passed(*asked).count(), _passed))
+def register_figures() -> None:
+    figures.register(
+        QuotableFigure(
+            "meetings",
+            _("开过的会"),
+            lambda *asked: _list_held_meeting_threads(*asked).count(),
+            _list_held_meeting_threads,
+        )
+    )
+    figures.register(
+        QuotableFigure(
+            "resolutions",
+            _("通过的决议"),
+            lambda *asked: _list_passed_resolution_threads(*asked).count(),
+            _list_passed_resolution_threads,
+        )
+    )

@@ -8,9 +8,9 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.models import Resolution
-from mulin.apps.deliberation.paper.before import who_may_come
-from mulin.apps.deliberation.paper.frame import when
-from mulin.apps.deliberation.queries.meeting import record, shown
+from mulin.apps.deliberation.paper.before import describe_who_may_attend
+from mulin.apps.deliberation.paper.frame import format_meeting_time
+from mulin.apps.deliberation.queries.meeting import build_meeting_page, load_meeting_record
 from mulin.core import group_posts
 from mulin.core.gate import ANONYMOUS
 from mulin.core.group_posts import GroupPost, shorten_text
@@ -23,22 +23,22 @@ from mulin.core.retelling import translate_stored_text
 def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield a chat group post: the invitation to an upcoming meeting, or else its state and votes."""
     meeting = Meeting.objects.select_related("thread", "place", "convenor").get(thread=thread)
-    page = shown(record(meeting), ANONYMOUS, now=now)
+    page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=now)
     topics = shorten_text("\n".join(translate_stored_text(topic.item.title) for topic in page.topics))
     if meeting.state == Meeting.State.NOTICED and meeting.starts_at and meeting.starts_at > now:
         text = meeting.notice
         facts = [
-            (_("时间"), when(meeting.starts_at)),
+            (_("时间"), format_meeting_time(meeting.starts_at)),
             (_("地点"), meeting.room),
             (_("议什么"), topics),
-            (_("谁可以来"), who_may_come(page.state.procedure)),
+            (_("谁可以来"), describe_who_may_attend(page.state.procedure)),
         ]
     else:
         text = ""
         votes = [vote for topic in page.topics for vote in topic.votes if not vote.amends]
         facts = [
             (_("到哪一步了"), str(meeting.get_state_display())),
-            (_("时间"), when(meeting.starts_at) if meeting.state != Meeting.State.CANCELLED else ""),
+            (_("时间"), format_meeting_time(meeting.starts_at) if meeting.state != Meeting.State.CANCELLED else ""),
             (_("议什么"), topics),
             (_("表决通过"), shorten_text("\n".join(vote.text for vote in votes if vote.passed))),
             (_("表决未通过"), shorten_text("\n".join(vote.text for vote in votes if not vote.passed))),
@@ -74,6 +74,6 @@ def build_resolution_posts(thread: Thread, _now: datetime) -> Iterator[GroupPost
     )
 
 
-def register() -> None:
+def register_group_posts() -> None:
     group_posts.register("meeting", build_meeting_posts)
     group_posts.register("resolution", build_resolution_posts)

@@ -6,5 +6,5 @@ from mulin.core.people import merging
 from mulin.core.people.merging import MergeRules
 
 
-def register() -> None:
+def register_merging() -> None:
     merging.register("deliberation", MergeRules(moves=("deliberation.ResolutionObjection.person",)))

@@ -7,7 +7,12 @@ from collections.abc import Iterator
 from django.urls import reverse
 from django.utils.timezone import localtime
 
-from mulin.apps.deliberation.queries.meeting import Shown, Topic, record, shown
+from mulin.apps.deliberation.queries.meeting import (
+    AgendaItemSummary,
+    MeetingPage,
+    build_meeting_page,
+    load_meeting_record,
+)
 from mulin.core import gate, news
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
@@ -30,18 +35,18 @@ GISTS = 3  # of each side
 OPENS = 14  # characters in which somebody is named who says it
 
 
-def _meetings(span: NewsPeriod) -> Iterator[Story]:
+def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     rows = gate.filter_visible(
         Meeting.objects.filter(place_path__below=span.path, state__in=HELD_STATES), ANONYMOUS, "read"
     )
     rows = rows.filter(starts_at__gt=span.since, starts_at__lte=span.until)
     for meeting in rows.select_related("thread", "place").order_by("-starts_at", "-pk")[:MOST]:
-        read = shown(record(meeting), ANONYMOUS, now=span.until, alone=True)
+        read = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=span.until, alone=True)
         if read.total:
-            yield _told(read)
+            yield _build_meeting_story(read)
 
 
-def _told(read: Shown) -> Story:
+def _build_meeting_story(read: MeetingPage) -> Story:
     meeting, number = read.meeting, read.meeting.thread.number
     assert meeting.starts_at is not None  # noqa: S101  it was held
     on, kind = format_chinese_date(to_local_date(meeting.starts_at)), str(meeting.get_kind_display())
@@ -53,7 +58,10 @@ def _told(read: Shown) -> Story:
         section=TALKS,
         title=meeting.title,
         deck=f"{on}，{meeting.room or meeting.place.name}",
-        text=(_opening(read, on, kind), *(part for topic in read.topics for part in _topic(number, topic))),
+        text=(
+            _write_opening_paragraph(read, on, kind),
+            *(part for topic in read.topics for part in _describe_agenda_item(number, topic)),
+        ),
         weight=6 + 2 * voted + (read.total >= 20) + bool(photo),
         place_path=meeting.place_path,
         number=number,
@@ -64,7 +72,7 @@ def _told(read: Shown) -> Story:
     )
 
 
-def _opening(read: Shown, on: str, kind: str) -> str:
+def _write_opening_paragraph(read: MeetingPage, on: str, kind: str) -> str:
     meeting, came = read.meeting, read.total
     where, asked = meeting.room or meeting.place.name, ensure_full_stop(meeting.notice)
     units = sum(power.came for power in read.powers)
@@ -79,7 +87,7 @@ def _opening(read: Shown, on: str, kind: str) -> str:
     )
 
 
-def _said(side: str, texts: list[str]) -> str:
+def _quote_side_speeches(side: str, texts: list[str]) -> str:
     """Quote the gists of one side's speeches, naming the side where a gist does not name its speaker."""
     told, quoted = [], 0
     for text in map(ensure_full_stop, texts[:GISTS]):
@@ -91,8 +99,8 @@ def _said(side: str, texts: list[str]) -> str:
     return "".join(told)
 
 
-def _topic(number: str, topic: Topic) -> Iterator[str]:
-    said = "".join(_said(side, texts) for side, texts in topic.sides)
+def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str]:
+    said = "".join(_quote_side_speeches(side, texts) for side, texts in topic.sides)
     if said:
         yield said
     for vote in topic.votes:
@@ -113,7 +121,7 @@ def _topic(number: str, topic: Topic) -> Iterator[str]:
         yield f"谁去办，也写下来了：{owed}。"
 
 
-def _coming(span: NewsPeriod) -> Iterator[Story]:
+def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield one story that announces the upcoming meetings, if there are any."""
     rows = Meeting.objects.filter(place_path__below=span.path, state=Meeting.State.NOTICED, starts_at__gt=span.until)
     rows = gate.filter_visible(rows, ANONYMOUS, "read").select_related("place").order_by("starts_at", "pk")
@@ -133,12 +141,12 @@ def _coming(span: NewsPeriod) -> Iterator[Story]:
         )
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def list_deliberation_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield the stories on a period's meetings and, unless the period is past, on upcoming ones."""
-    yield from _meetings(span)
+    yield from _list_meeting_stories(span)
     if not span.past:
-        yield from _coming(span)
+        yield from _list_upcoming_meeting_stories(span)
 
 
-def register() -> None:
-    news.register("deliberation", pieces)
+def register_news() -> None:
+    news.register("deliberation", list_deliberation_stories)

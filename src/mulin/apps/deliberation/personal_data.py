@@ -24,53 +24,63 @@ from mulin.core.records.models import Sealed, Thread
 from mulin.core.records.sealed import redact_sealed_texts
 
 
-def _of(model: type[Any], person: Person, **more: Any) -> Any:
+def _filter_by_person(model: type[Any], person: Person, **more: Any) -> Any:
     return model.objects.filter(**(more or {"seat__person": person})).select_related("meeting__thread").order_by("pk")
 
 
-def _stays() -> str:
+def _describe_retention_reason() -> str:
     return _("会上的票数和次数要能重算；名字随签到删掉")
 
 
-def _objections(person: Person) -> QuerySet[ResolutionObjection]:
+def _list_person_objections(person: Person) -> QuerySet[ResolutionObjection]:
     """Return a person's objections, including those made without a card under the same name and phone number."""
     hers = Q(person=person) | (Q(name=person.name, phone=person.phone) & ~Q(phone=""))
     return ResolutionObjection.objects.filter(hers).select_related("resolution__thread", "text").order_by("pk")
 
 
-def forget_objections(rows: list[ResolutionObjection], by: Viewer, now: datetime) -> int:
+def erase_objections(rows: list[ResolutionObjection], by: Viewer, now: datetime) -> int:
     """Erase the text and author of objections, keeping the public answers."""
     redact_sealed_texts([(row.resolution.thread, row.text) for row in rows], by=by, now=now)
     return ResolutionObjection.objects.filter(pk__in=[row.pk for row in rows]).update(person=None, name="", phone="")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _objections(person):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for row in _list_person_objections(person):
         yield PersonalDataRow(row.at, _("对决议的异议"), row.text.text, row.resolution.thread.number)
-    for speech in _of(Speech, person).select_related("gist"):
+    for speech in _filter_by_person(Speech, person).select_related("gist"):
         number = speech.meeting.thread.number
         if speech.gist and speech.gist.text:
             yield PersonalDataRow(speech.spoke_at, _("会上说的话"), speech.gist.text, number)
-        yield PersonalDataRow(speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _stays())
-    for opinion in _of(Opinion, person).select_related("text"):
+        yield PersonalDataRow(
+            speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _describe_retention_reason()
+        )
+    for opinion in _filter_by_person(Opinion, person).select_related("text"):
         number = opinion.meeting.thread.number
         if opinion.text.text:
             yield PersonalDataRow(opinion.at, _("听证会上的意见"), opinion.text.text, number)
-        yield PersonalDataRow(opinion.at, _("提过意见"), str(opinion.get_side_display()), number, _stays())
-    for motion in _of(Motion, person, mover__person=person):
-        yield PersonalDataRow(motion.moved_at, _("提的动议"), motion.text, motion.meeting.thread.number, _stays())
-    for motion in _of(Motion, person, seconder__person=person):
-        yield PersonalDataRow(motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _stays())
-    for remark in _of(Remark, person):
-        yield PersonalDataRow(remark.at, _("会上记成民声的话"), remark.number, remark.meeting.thread.number, _stays())
-    for one in _of(Appraisal, person):
+        yield PersonalDataRow(
+            opinion.at, _("提过意见"), str(opinion.get_side_display()), number, _describe_retention_reason()
+        )
+    for motion in _filter_by_person(Motion, person, mover__person=person):
+        yield PersonalDataRow(
+            motion.moved_at, _("提的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
+        )
+    for motion in _filter_by_person(Motion, person, seconder__person=person):
+        yield PersonalDataRow(
+            motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
+        )
+    for remark in _filter_by_person(Remark, person):
+        yield PersonalDataRow(
+            remark.at, _("会上记成民声的话"), remark.number, remark.meeting.thread.number, _describe_retention_reason()
+        )
+    for one in _filter_by_person(Appraisal, person):
         said = _("解决了") if one.solved else _("没有解决")
-        yield PersonalDataRow(one.at, _("会上的评议"), said, one.meeting.thread.number, _stays())
+        yield PersonalDataRow(one.at, _("会上的评议"), said, one.meeting.thread.number, _describe_retention_reason())
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    hers, stays = {"seat__person": person}, _stays()
-    yield ErasureOutcome(_objections(person))
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    hers, stays = {"seat__person": person}, _describe_retention_reason()
+    yield ErasureOutcome(_list_person_objections(person))
     yield ErasureOutcome(Speech.objects.filter(**hers).exclude(gist=None).exclude(gist__text=""))
     yield ErasureOutcome(Opinion.objects.filter(**hers).exclude(text__text=""))
     for model in (Speech, Opinion, Remark, Appraisal):
@@ -78,27 +88,30 @@ def _fates(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Motion.objects.filter(Q(mover__person=person) | Q(seconder__person=person)), stays)
 
 
-def texts(speeches: Iterable[Speech], opinions: Iterable[Opinion]) -> list[tuple[Thread, Sealed]]:
+def list_sealed_texts(speeches: Iterable[Speech], opinions: Iterable[Opinion]) -> list[tuple[Thread, Sealed]]:
     """Return the erasable texts of speeches and opinions, each with its meeting's thread."""
     found = [(row.meeting.thread, row.gist) for row in speeches if row.gist]
     return found + [(row.meeting.thread, row.text) for row in opinions]
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    before = list(_lines(person))
-    speeches, opinions = _of(Speech, person).select_related("gist"), _of(Opinion, person).select_related("text")
-    gone = redact_sealed_texts(texts(speeches, opinions), by=by, now=now)
-    gone += forget_objections(list(_objections(person)), by, now)
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+    before = list(_list_personal_data_rows(person))
+    speeches, opinions = (
+        _filter_by_person(Speech, person).select_related("gist"),
+        _filter_by_person(Opinion, person).select_related("text"),
+    )
+    gone = redact_sealed_texts(list_sealed_texts(speeches, opinions), by=by, now=now)
+    gone += erase_objections(list(_list_person_objections(person)), by, now)
     return ErasureResult(gone, tuple(personal_data.count_retention_reasons(row.stays for row in before)))
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "deliberation",
         gettext_lazy("会上说的话和评议"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=[
             "deliberation.Speech",
             "deliberation.Opinion",

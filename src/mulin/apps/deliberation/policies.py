@@ -53,7 +53,7 @@ class ObjectionPolicy:
         return viewer.can("meeting.call", row.resolution.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     for model in (Speech, Motion, Opinion):
         gate.register(model, gate.PublicPolicy("meeting.call", "meeting__place_path"))
     # These rows say who; the public pages show counts.

@@ -16,7 +16,7 @@ from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records.models import Sealed
 
 
-def _speech(one: state.Speech) -> dict[str, Any]:
+def _build_speech_columns(one: state.Speech) -> dict[str, Any]:
     return {
         "order": one.item,
         "seat": one.seat,
@@ -29,7 +29,7 @@ def _speech(one: state.Speech) -> dict[str, Any]:
     }
 
 
-def _motion(one: state.Motion) -> dict[str, Any]:
+def _build_motion_columns(one: state.Motion) -> dict[str, Any]:
     vote = one.vote
     return {
         "order": one.item,
@@ -49,7 +49,7 @@ def _motion(one: state.Motion) -> dict[str, Any]:
     }
 
 
-def _opinion(one: state.Opinion) -> dict[str, Any]:
+def _build_opinion_columns(one: state.Opinion) -> dict[str, Any]:
     return {
         "order": one.item,
         "seat": one.seat,
@@ -62,11 +62,11 @@ def _opinion(one: state.Opinion) -> dict[str, Any]:
     }
 
 
-def _remark(one: state.Remark) -> dict[str, Any]:
+def _build_remark_columns(one: state.Remark) -> dict[str, Any]:
     return {"order": one.item, "number": one.number, "at": one.at, "seat": one.seat, "text": one.text}
 
 
-def _appraisal(one: state.Appraisal) -> dict[str, Any]:
+def _build_appraisal_columns(one: state.Appraisal) -> dict[str, Any]:
     return {
         "order": one.item,
         "seat": one.seat,
@@ -79,21 +79,21 @@ def _appraisal(one: state.Appraisal) -> dict[str, Any]:
     }
 
 
-Stored = defaultdict[tuple[type[Model], int], list[Any]]
+RowsByMeeting = defaultdict[tuple[type[Model], int], list[Any]]
 Columns = Callable[[Any], dict[str, Any]]
 PARTS: tuple[tuple[str, type[Any], Columns], ...] = (
-    ("speeches", Speech, _speech),
-    ("motions", Motion, _motion),
-    ("opinions", Opinion, _opinion),
-    ("remarks", Remark, _remark),
-    ("appraisals", Appraisal, _appraisal),
+    ("speeches", Speech, _build_speech_columns),
+    ("motions", Motion, _build_motion_columns),
+    ("opinions", Opinion, _build_opinion_columns),
+    ("remarks", Remark, _build_remark_columns),
+    ("appraisals", Appraisal, _build_appraisal_columns),
 )
 _WORDS = {"speeches": "发言", "motions": "动议", "opinions": "意见", "remarks": "随记", "appraisals": "评议"}
 _SEATS = ("seat", "mover", "seconder")
 _SEALED = ("gist", "text")
 
 
-def project(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Model]) -> dict[str, Model]:
+def save_room_rows(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Model]) -> dict[str, Model]:
     """Write the rows that an act changed and return them by uuid; rows in `known` are not read again."""
     written = {}
     for name, model, columns in PARTS:
@@ -101,7 +101,7 @@ def project(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Mod
         for uuid, one in getattr(after, name).items():
             if was.get(uuid) == one:
                 continue
-            values = {key: _row(meeting, model, key, value, known) for key, value in columns(one).items()}
+            values = {key: _resolve_reference(meeting, model, key, value, known) for key, value in columns(one).items()}
             if uuid in was:
                 row, _new = model.objects.update_or_create(uuid=UUID(uuid), defaults={"meeting": meeting, **values})
             else:
@@ -110,11 +110,11 @@ def project(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Mod
             if isinstance(one, state.Motion) and (one.vote or one.earlier):
                 row.counts.all().delete()
                 counts = one.vote.counts if one.vote else ()
-                Count.objects.bulk_create(Count(motion=row, **counting.columns(count)) for count in counts)
+                Count.objects.bulk_create(Count(motion=row, **counting.build_count_columns(count)) for count in counts)
     return written
 
 
-def _row(meeting: Meeting, model: type[Any], key: str, value: Any, known: Mapping[str, Model]) -> Any:
+def _resolve_reference(meeting: Meeting, model: type[Any], key: str, value: Any, known: Mapping[str, Model]) -> Any:
     """Return the row that a uuid in the room state refers to; other values pass through unchanged."""
     if key in _SEATS:
         return Attendance.objects.filter(meeting=meeting, uuid=UUID(value)).first() if value else None
@@ -125,9 +125,9 @@ def _row(meeting: Meeting, model: type[Any], key: str, value: Any, known: Mappin
     return value
 
 
-def stored() -> Stored:
+def load_all_room_rows() -> RowsByMeeting:
     """Return the rows of all meeting rooms, keyed by model and the meeting's primary key."""
-    found: Stored = defaultdict(list)
+    found: RowsByMeeting = defaultdict(list)
     for _name, model, _columns in PARTS:
         joined = [one.name for one in model._meta.concrete_fields if one.is_relation and one.name != "meeting"]  # noqa: SLF001
         for row in model.objects.select_related(*joined):
@@ -137,7 +137,7 @@ def stored() -> Stored:
     return found
 
 
-def differences(meeting: Meeting, room: Room, found: Stored) -> Iterator[str]:
+def list_room_mismatches(meeting: Meeting, room: Room, found: RowsByMeeting) -> Iterator[str]:
     """Yield the Chinese name of each part of a meeting room whose rows differ from its entries."""
     for name, model, columns in PARTS:
         rows = {str(row.uuid): row for row in found[model, meeting.pk]}
@@ -146,7 +146,7 @@ def differences(meeting: Meeting, room: Room, found: Stored) -> Iterator[str]:
             yield f"{_WORDS[name]}的条数"
         for uuid in rows.keys() & said.keys():
             for key, value in columns(said[uuid]).items():
-                if _plain(key, getattr(rows[uuid], key)) != value:
+                if _to_state_value(key, getattr(rows[uuid], key)) != value:
                     yield f"{_WORDS[name]}（{key}）"
     counts = {
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
@@ -161,7 +161,7 @@ def differences(meeting: Meeting, room: Room, found: Stored) -> Iterator[str]:
         yield "票数"
 
 
-def _plain(key: str, value: Any) -> Any:
+def _to_state_value(key: str, value: Any) -> Any:
     """Convert a column value to its form in the room state: a row becomes its uuid, a missing row ""."""
     if value is None and key in (*_SEATS, *_SEALED, "amends"):
         return ""

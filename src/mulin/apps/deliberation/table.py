@@ -10,7 +10,7 @@ from mulin.apps.deliberation.models import Resolution
 from mulin.core.records.days import to_local_date
 
 
-def resolution_table(rows: QuerySet[Resolution]) -> Iterator[tuple[object, ...]]:
+def list_resolution_export_rows(rows: QuerySet[Resolution]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per duty of each resolution; a resolution without duties gets one row."""
     yield "台账号", "决议", "哪里", "到哪一步", "哪天通过", "谁来办", "办什么", "哪天前办完", "哪天办完的"
     for row in rows.select_related("thread", "meeting__place").prefetch_related("duties__owner"):

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.holding import resolution_transaction
 from mulin.apps.deliberation.actions.informing import announce_corrected_period
-from mulin.apps.deliberation.actions.resolutions import put_off_duties
+from mulin.apps.deliberation.actions.resolutions import postpone_early_duties
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import counting, room
 from mulin.core import gate
@@ -27,10 +27,10 @@ from mulin.core.records.day_corrections import (
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 
-def _list_days(row: Resolution) -> Iterator[CorrectableDate]:
+def _list_correctable_days(row: Resolution) -> Iterator[CorrectableDate]:
     def derive(hung: datetime) -> dict[str, str]:
-        meeting, _room = room.fold(load_thread_entries(row.meeting.thread))
-        procedure = counting.procedure_of(meeting)
+        meeting, _room = room.compute_meeting_and_room(load_thread_entries(row.meeting.thread))
+        procedure = counting.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
         return {"until": compute_posting_period_end(procedure, hung).isoformat()}
 
@@ -38,10 +38,10 @@ def _list_days(row: Resolution) -> Iterator[CorrectableDate]:
         yield replace(day, derive=derive)
 
 
-def _follow(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _postpone_duties_after_correction(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     with resolution_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
         if held.state.state == Resolution.State.POSTED and held.state.posted_until:
-            put_off_duties(held, held.state.posted_until)
+            postpone_early_duties(held, held.state.posted_until)
             if held.state.posted_until != held.row.posted_until:
                 announce_corrected_period(held, held.state.posted_until)
 
@@ -50,8 +50,8 @@ register(
     Resolution,
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, "keep", row),
-        list_days=_list_days,
-        follow=_follow,
+        list_days=_list_correctable_days,
+        follow=_postpone_duties_after_correction,
         note=_("公示期随之重新计算，更正会公开。"),
         thread=attrgetter("thread"),
     ),

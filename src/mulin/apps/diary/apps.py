@@ -15,12 +15,12 @@ class DiaryConfig(AppConfig):
         from mulin.apps.diary import checks, merging, owed, personal_data, policies, profile, retention, search  # noqa: PLC0415
         from mulin.apps.diary.actions import recordings  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        merging.register()
-        retention.register()
-        search.register()
-        profile.register()
-        checks.register()
-        owed.register()
-        recordings.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        retention.register_retention()
+        search.register_search()
+        profile.register_profile()
+        checks.register_checks()
+        owed.register_tasks()
+        recordings.register_conversion_job()

@@ -7,18 +7,18 @@ from collections.abc import Iterator
 from django.db.models import Exists, F, OuterRef
 
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryThing, DiaryVoice
-from mulin.apps.diary.rules import AHEAD, CHANGEABLE, WITH_DAY
+from mulin.apps.diary.rules import CLOCK_TOLERANCE, EDIT_WINDOW, WITH_DAY
 from mulin.apps.voice.models import Channel
-from mulin.apps.voice.rules.words import LONGEST
+from mulin.apps.voice.rules.words import MAX_TEXT_LENGTH
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 
 
-def _check() -> Iterator[int | Finding]:
+def _verify_diary_entries() -> Iterator[int | Finding]:
     """Check diary entries' times, lengths and deadlines, and the origin of the voices created from them."""
-    for row in DiaryEntry.objects.filter(written_at__gt=F("received_at") + CHANGEABLE).only("uuid"):
+    for row in DiaryEntry.objects.filter(written_at__gt=F("received_at") + EDIT_WINDOW).only("uuid"):
         yield Finding(f"日记 {row.uuid}", "过了一天，原来的字又改过")
-    for row in DiaryEntry.objects.filter(heard_at__gt=F("received_at") + CHANGEABLE + AHEAD).only("uuid"):
+    for row in DiaryEntry.objects.filter(heard_at__gt=F("received_at") + EDIT_WINDOW + CLOCK_TOLERANCE).only("uuid"):
         yield Finding(f"日记 {row.uuid}", "听到的时间在收到之后")
     for thing in DiaryThing.objects.filter(way__in=WITH_DAY, due_on=None).select_related("entry"):
         yield Finding(f"日记 {thing.entry.uuid}", "限期督办没有期限")
@@ -27,10 +27,10 @@ def _check() -> Iterator[int | Finding]:
             yield Finding(drawn.voice.thread.number, "这条民声不是从这本日记里提出来的")
     rows = DiaryEntry.objects.annotate(has_photos=Exists(DiaryPhoto.objects.filter(entry=OuterRef("pk"))))
     for uuid, text, has_photos in rows.values_list("uuid", "text", "has_photos").iterator():
-        if not (text or has_photos) or len(text) > LONGEST:
+        if not (text or has_photos) or len(text) > MAX_TEXT_LENGTH:
             yield Finding(f"日记 {uuid}", "日记是空的，或者太长")
         yield 1
 
 
-def register() -> None:
-    checks.register(checks.Check("民情日记", DiaryEntry.objects.count, _check))
+def register_checks() -> None:
+    checks.register(checks.Check("民情日记", DiaryEntry.objects.count, _verify_diary_entries))

@@ -10,16 +10,16 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.diary.models import Way
-from mulin.apps.voice.actions.photos import MOST
-from mulin.apps.voice.forms.fields import ManyFilesInput, PhotosField, WhereField, WordsField
-from mulin.apps.voice.models import Kind
+from mulin.apps.voice.actions.photos import MAX_PHOTOS
+from mulin.apps.voice.forms.fields import LocationField, ManyFilesInput, PhotosField, WordsField
+from mulin.apps.voice.models import VoiceKind
 from mulin.core.access.models import Login
 from mulin.core.fields import DayField, MomentField, TickedKeysField, TokenForm
 from mulin.core.places.models import Place
 from mulin.core.recording_field import RecordingField
 
 
-class WayForm(TokenForm):
+class ResolutionForm(TokenForm):
     """A form for how an issue of a diary entry was resolved, in one of four ways."""
 
     what = forms.CharField(
@@ -30,7 +30,7 @@ class WayForm(TokenForm):
     due_on = DayField(label=_("督办期限"), required=False)
 
 
-class PlacedForm(forms.Form):
+class BaseEntryForm(forms.Form):
     """The base form of a diary entry: its text, address, time and community."""
 
     text = WordsField(
@@ -56,13 +56,13 @@ class PlacedForm(forms.Form):
         field.choices = [(place.path, field.label_from_instance(place)) for place in communities]
 
 
-class ChangeForm(PlacedForm):
+class EditEntryForm(BaseEntryForm):
     """A form for correcting a diary entry; `seen` is the digest of the text that it was opened with."""
 
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
 
 
-class Moments(forms.CharField):
+class MomentListField(forms.CharField):
     """A form field for several datetimes separated by spaces."""
 
     def to_python(self, value: Any) -> tuple[datetime, ...]:  # type: ignore[override]
@@ -71,19 +71,19 @@ class Moments(forms.CharField):
         return tuple(cast("datetime", single.clean(one)) for one in (super().to_python(value) or "").split())
 
 
-class DiaryForm(PlacedForm):
+class DiaryForm(BaseEntryForm):
     """The form for a new diary entry; its uuid is generated on the phone or with the form."""
 
     uuid = forms.UUIDField(widget=forms.HiddenInput)
     written_at = MomentField(required=False, widget=forms.HiddenInput)
-    after = Moments(required=False, max_length=10_000, widget=forms.HiddenInput)
+    after = MomentListField(required=False, max_length=10_000, widget=forms.HiddenInput)
     way = forms.ChoiceField(label=_("处理方式"), required=False, choices=[("", _("暂不处理")), *Way.choices])
     whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)
     due_on = DayField(label=_("督办期限"), required=False)
     follow_on = DayField(label=_("跟进日期"), required=False)
 
 
-class NoteForm(PlacedForm):
+class QuickNoteForm(BaseEntryForm):
     """A form for a quick note (随手记) with text, recording, photos and place, kept in the diary or also as a voice."""
 
     DIARY, REPORT = "diary", "report"
@@ -92,7 +92,7 @@ class NoteForm(PlacedForm):
     text = WordsField(label=_("情况"), required=False, widget=forms.Textarea(attrs={"rows": 3}))
     door = forms.CharField(label=_("门牌或位置"), required=False, max_length=60)
     heard_at = MomentField(label=_("时间"), required=False, widget=forms.HiddenInput)
-    photos = PhotosField(label=_("照片"), required=False, most=MOST, widget=ManyFilesInput)
+    photos = PhotosField(label=_("照片"), required=False, most=MAX_PHOTOS, widget=ManyFilesInput)
     recording = RecordingField(label=_("录音"), help_text=_("最长 60 秒。录别人的话，请先征得同意。"))
     keep_as = forms.ChoiceField(
         label=_("保存到哪里"), choices=[(DIARY, _("存入日记")), (REPORT, _("登记为诉求"))], initial=DIARY
@@ -126,25 +126,25 @@ class TagForm(forms.Form):
         self.fields["household"].widget.choices = [*homes, ("", _("不关联"))]
 
 
-class FollowForm(forms.Form):
+class FollowUpDateForm(forms.Form):
     """A form for a diary entry's follow-up date."""
 
     on = DayField(label=_("跟进日期"), required=False)
 
 
-class AddForm(TokenForm):
+class AdditionForm(TokenForm):
     """A form for a later addition to a diary entry."""
 
     text = WordsField(label=_("补记"), widget=forms.Textarea(attrs={"rows": 3}))
 
 
-class DrawForm(TokenForm):
+class VoiceFromEntryForm(TokenForm):
     """A form for creating a voice from a diary entry: its words, kind, speaker and address."""
 
     words = WordsField(label=_("诉求内容"))
     door = forms.CharField(label=_("门牌"), required=False, max_length=60)
-    where = WhereField()
-    kind = forms.ChoiceField(label=_("类型"), choices=Kind.choices, initial=Kind.COMPLAINT)
+    where = LocationField()
+    kind = forms.ChoiceField(label=_("类型"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT)
     person = forms.ChoiceField(label=_("反映人"), required=False)
     with_photos = forms.BooleanField(label=_("附上照片（承办单位看得到，不公开）"), required=False, initial=True)
     with_recording = forms.BooleanField(label=_("附上录音（承办单位听不到，不公开）"), required=False, initial=True)

@@ -3,6 +3,6 @@
 from mulin.core.people import merging
 
 
-def register() -> None:
+def register_merging() -> None:
     """Register the diary for merges; an entry tagged with both records keeps both tags."""
     merging.register("diary", merging.MergeRules(moves=("diary.DiaryEntry_people.person",)))

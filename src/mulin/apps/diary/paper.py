@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
-from mulin.apps.diary.personal_data import STRUCK
+from mulin.apps.diary.personal_data import REDACTED_NAME
 from mulin.core.exports import Disclosure
 from mulin.core.language import format_short_date, is_english_active
 from mulin.core.pdf_response import render_pdf_response
@@ -22,7 +22,7 @@ from mulin.engines import typeset
 from mulin.engines.typeset.dates import english_day, full_day
 
 
-def volume_pdf(
+def render_diary_volume(
     rows: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
 ) -> HttpResponse:
     """Render a year's diary entries, or one part of them, as a book."""
@@ -31,7 +31,7 @@ def volume_pdf(
     about = [_("%(from)s至%(to)s，共 %(count)s 条") % said]
     if until:
         about.append(_("交接给同事看的，写到 %(day)s为止") % {"day": format_short_date(to_local_date(until))})
-    community, phone = _whose(rows[-1])
+    community, phone = _get_community_and_phone(rows[-1])
     period = _("%(year)s年") % {"year": year}
     piece = typeset.Volume(
         title=_("民情日记"),
@@ -39,7 +39,7 @@ def volume_pdf(
         community=community,
         period=_("%(period)s 第 %(part)s 册") % {"period": period, "part": part} if part else period,
         phone=phone,
-        notes=[_noted(row) for row in rows],
+        notes=[_build_volume_note(row) for row in rows],
         about=about,
         found=_("这是一本私人的工作笔记。捡到了请不要翻看，打个电话，我们来取。"),
         english=is_english_active(),
@@ -51,7 +51,7 @@ def volume_pdf(
     )
 
 
-def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date) -> HttpResponse:
+def render_excerpts_for_person(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date) -> HttpResponse:
     """Render the diary entries about one person in large print, hiding the names of other tagged people."""
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         typeset.Paragraph(_("%(name)s：这是%(writer)s在日记里写到您的话。") % {"name": person.name, "writer": writer})
@@ -59,12 +59,12 @@ def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: 
     for row in rows:
         others = [one.name for one in row.people.all() if one.pk != person.pk and one.name != person.name]
         heard = row.heard_at.astimezone(ZONE)
-        blocks.append(typeset.Heading(f"{_day(heard.date())}　{_place(row)}"[:120]))
-        blocks.append(typeset.Paragraph(without(row.text, others)))
-        blocks += [typeset.Paragraph(without(_way(thing), others)) for thing in row.things.all()]
+        blocks.append(typeset.Heading(f"{_format_full_date(heard.date())}　{_format_entry_place(row)}"[:120]))
+        blocks.append(typeset.Paragraph(redact_names(row.text, others)))
+        blocks += [typeset.Paragraph(redact_names(_describe_resolution(thing), others)) for thing in row.things.all()]
         for more in row.additions.all():
-            blocks.append(typeset.Paragraph(f"{_added(more.at)}\n{without(more.text, others)}"))
-    community, phone = _whose(rows[-1])
+            blocks.append(typeset.Paragraph(f"{_format_addition_label(more.at)}\n{redact_names(more.text, others)}"))
+    community, phone = _get_community_and_phone(rows[-1])
     piece = typeset.LargePrint(
         title=_("日记里写到您的"),
         blocks=blocks,
@@ -80,25 +80,25 @@ def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: 
     )
 
 
-def without(text: str, names: Iterable[str]) -> str:
+def redact_names(text: str, names: Iterable[str]) -> str:
     """Replace names in a text with 某人 (somebody), longest name first.
 
-    >>> without("王芳说王芳芳病了", ["王芳", "王芳芳"])
+    >>> redact_names("王芳说王芳芳病了", ["王芳", "王芳芳"])
     '某人说某人病了'
     """
     for name in sorted(names, key=len, reverse=True):
-        text = text.replace(name, STRUCK)
+        text = text.replace(name, REDACTED_NAME)
     return text
 
 
-def _day(day: date) -> str:
+def _format_full_date(day: date) -> str:
     return english_day(day) if is_english_active() else full_day(day)
 
 
-def _noted(row: DiaryEntry) -> typeset.Noted:
+def _build_volume_note(row: DiaryEntry) -> typeset.Noted:
     heard = row.heard_at.astimezone(ZONE)
     who = _("、").join(person.name for person in row.people.all())
-    margin = [who, *map(_way, row.things.all()), *(one.voice.thread.number for one in row.drawn.all())]
+    margin = [who, *map(_describe_resolution, row.things.all()), *(one.voice.thread.number for one in row.drawn.all())]
     if row.follow_on:
         margin.append(
             _("回头看过了") if row.followed_at else _("%(day)s回头看") % {"day": format_short_date(row.follow_on)}
@@ -106,24 +106,24 @@ def _noted(row: DiaryEntry) -> typeset.Noted:
     return typeset.Noted(
         day=heard.date(),
         time=f"{heard:%H:%M}",
-        place=_place(row),
+        place=_format_entry_place(row),
         text=row.text,
         margin=[line for line in margin if line],
-        later=[(_added(more.at), more.text) for more in row.additions.all()],
+        later=[(_format_addition_label(more.at), more.text) for more in row.additions.all()],
     )
 
 
-def _place(row: DiaryEntry) -> str:
+def _format_entry_place(row: DiaryEntry) -> str:
     """Return an entry's door or building by its official name, so that each gets one line in the index."""
     named: str = row.place.name
     return (row.door or named if row.place.kind == Kind.COMMUNITY else named)[:120]
 
 
-def _added(at: datetime) -> str:
+def _format_addition_label(at: datetime) -> str:
     return _("补记 %(day)s") % {"day": format_short_date(to_local_date(at))}
 
 
-def _way(thing: DiaryThing) -> str:
+def _describe_resolution(thing: DiaryThing) -> str:
     told = [thing.get_way_display(), thing.what, thing.whom]
     if thing.due_on:
         told.append(_("%(day)s前") % {"day": format_short_date(thing.due_on)})
@@ -132,7 +132,7 @@ def _way(thing: DiaryThing) -> str:
     return " ".join(part for part in told if part)
 
 
-def _whose(row: DiaryEntry) -> tuple[str, str]:
+def _get_community_and_phone(row: DiaryEntry) -> tuple[str, str]:
     """Return the name and the duty phone of a diary entry's community."""
     whole = find_subdistrict()
     place = list_communities().filter(path=get_community_path(row.place.path)).first() or whole

@@ -26,10 +26,10 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import search
 
-STRUCK = "某人"
+REDACTED_NAME = "某人"
 
 
-def mentions(person: Person) -> QuerySet[DiaryEntry]:
+def select_entries_mentioning(person: Person) -> QuerySet[DiaryEntry]:
     """Return the entries that tag a person, or name the person in the community if the name is unique there."""
     about = Q(people=person)
     within = get_community_path(person.place_path)
@@ -40,53 +40,53 @@ def mentions(person: Person) -> QuerySet[DiaryEntry]:
     return DiaryEntry.objects.filter(pk__in=DiaryEntry.objects.filter(about).values("pk")).order_by("heard_at", "pk")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    rows = list(mentions(person))
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    rows = list(select_entries_mentioning(person))
     writers = get_public_actor_names({row.author for row in rows})
     for row in rows:
         said = _("写的人：%(name)s。原话请写的人抄给您。") % {"name": writers.get(row.author, _("已经离开的社工"))}
         yield PersonalDataRow(row.heard_at, _("社工的民情日记里提到"), said, _("民情日记"))
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(mentions(person))
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(select_entries_mentioning(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    rows = list(mentions(person).select_related("place"))
+def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    rows = list(select_entries_mentioning(person).select_related("place"))
     for row in rows:
-        strike(row, person)
+        redact_person_from_entry(row, person)
     search.refresh_search_index(DIARY, [row.pk for row in rows])
     return ErasureResult(len(rows))
 
 
-def strike(row: DiaryEntry, person: Person) -> None:
+def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
     """Remove a person from a diary entry: the tag, household, name, address, photos and recording."""
     row.photos.all().delete()  # nobody can tell whether they show her
     DiaryRecording.objects.filter(entry=row).delete()
     row.people.remove(person)
     row.household = None
-    row.text = row.text.replace(person.name, STRUCK) or STRUCK  # a note of photos alone had no words
+    row.text = row.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
     if row.place_id == person.place_id:
-        row.text = (row.text.replace(row.door, "") if row.door else row.text).strip() or STRUCK
+        row.text = (row.text.replace(row.door, "") if row.door else row.text).strip() or REDACTED_NAME
         row.door, row.place = "", Place.objects.get(path=get_community_path(row.place.path))
     row.save(update_fields=["household", "text", "door", "place"])
     for more in row.additions.filter(text__contains=person.name):
-        more.text = more.text.replace(person.name, STRUCK)
+        more.text = more.text.replace(person.name, REDACTED_NAME)
         more.save(update_fields=["text"])
     for thing in row.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
-        thing.what = thing.what.replace(person.name, STRUCK)[:300]
-        thing.whom = thing.whom.replace(person.name, STRUCK)[:120]
+        thing.what = thing.what.replace(person.name, REDACTED_NAME)[:300]
+        thing.whom = thing.whom.replace(person.name, REDACTED_NAME)[:120]
         thing.save(update_fields=["what", "whom"])
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "diary",
         gettext_lazy("社工日记里提到的"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_diary_mentions,
         covers=[
             "diary.DiaryEntry",
             "diary.DiaryAddition",

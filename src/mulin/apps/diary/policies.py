@@ -31,5 +31,5 @@ class DiaryPolicy:
         return row.author == viewer.ref != ""
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(DiaryEntry, DiaryPolicy())

@@ -16,18 +16,25 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 TEN_YEARS = 3653
 
 
-def _old(now: datetime, days: int) -> QuerySet[DiaryEntry]:
+def _select_expired_entries(now: datetime, days: int) -> QuerySet[DiaryEntry]:
     return DiaryEntry.objects.filter(heard_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _remove(rows: Sequence[DiaryEntry], now: datetime) -> int:  # noqa: ARG001
+def _delete_diary_entries(rows: Sequence[DiaryEntry], now: datetime) -> int:  # noqa: ARG001
     search.remove_from_search_index(DIARY, [row.pk for row in rows])
     DiaryEntry.objects.filter(pk__in=[row.pk for row in rows]).delete()
     return len(rows)
 
 
-def register() -> None:
+def register_retention() -> None:
     ground = gettext_lazy("两届居委会的任期；本地定的（个人信息保护法第十九条要求尽量短）")
     retention.register(
-        RetentionCategory("voice.diary", gettext_lazy("社工的民情日记"), TEN_YEARS, ground, _old, _remove)
+        RetentionCategory(
+            "voice.diary",
+            gettext_lazy("社工的民情日记"),
+            TEN_YEARS,
+            ground,
+            _select_expired_entries,
+            _delete_diary_entries,
+        )
     )

@@ -8,49 +8,49 @@ from datetime import UTC, date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.words import fitting
+from mulin.apps.voice.rules.words import clean_limited_text
 from mulin.core.refusals import Refusal
 
-CHANGEABLE = timedelta(days=1)
-AHEAD = timedelta(minutes=5)  # a phone's clock may run so much fast
+EDIT_WINDOW = timedelta(days=1)
+CLOCK_TOLERANCE = timedelta(minutes=5)  # a phone's clock may run so much fast
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 OLDEST = timedelta(days=365 * 60)
-CALLED = "奶奶|爷爷|婆婆|公公|阿姨|叔叔|伯伯|大爷|大妈|大叔|大姐|大哥|师傅|老师|先生|女士|嫂|家"
+FORMS_OF_ADDRESS = "奶奶|爷爷|婆婆|公公|阿姨|叔叔|伯伯|大爷|大妈|大叔|大姐|大哥|师傅|老师|先生|女士|嫂|家"
 WITH_WHOM, WITH_DAY = frozenset({"together"}), frozenset({"watched"})
 
 
-def clean(text: str) -> str:
+def clean_entry_text(text: str) -> str:
     """Return a diary text normalised for storage; refuse an empty one."""
-    kept = fitting(text)
+    kept = clean_limited_text(text)
     if not kept:
         raise Refusal(_("还没有写听到了什么。"))
     return kept
 
 
-def digest(text: str) -> str:
+def compute_text_digest(text: str) -> str:
     """Return a text's SHA-256, by which a form detects that the text changed after it was opened."""
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def moment(at: datetime) -> str:
+def format_version_id(at: datetime) -> str:
     """Return the id of an entry's version: its writing time in microseconds since 1970.
 
     >>> from datetime import UTC
-    >>> moment(datetime(2026, 3, 2, 4, 0, 0, 7000, tzinfo=UTC))
+    >>> format_version_id(datetime(2026, 3, 2, 4, 0, 0, 7000, tzinfo=UTC))
     '1772424000007000'
     """
     return str((at - EPOCH) // timedelta(microseconds=1))
 
 
-def check_heard(heard: datetime, now: datetime) -> None:
+def validate_heard_time(heard: datetime, now: datetime) -> None:
     """Refuse an entry's time if it is in the future or implausibly old."""
-    if heard > now + AHEAD:
+    if heard > now + CLOCK_TOLERANCE:
         raise Refusal(_("听到的时间不能在将来。"))
     if heard < now - OLDEST:
         raise Refusal(_("听到的时间太早了，请检查年份。"))
 
 
-def check_way(way: str, whom: str, due_on: date | None) -> None:
+def validate_resolution(way: str, whom: str, due_on: date | None) -> None:
     """Refuse a joint resolution without a partner, or a supervised one without a deadline."""
     if way in WITH_WHOM and not whom.strip():
         raise Refusal(_("协调解决要写和谁一起。"))
@@ -58,24 +58,24 @@ def check_way(way: str, whom: str, due_on: date | None) -> None:
         raise Refusal(_("限期督办要写到哪一天。"))
 
 
-def may_change(received: datetime, now: datetime) -> bool:
+def can_edit_entry_text(received: datetime, now: datetime) -> bool:
     """Return whether a diary entry's text is still within its editing window.
 
     >>> from datetime import UTC
     >>> noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
-    >>> may_change(noon, noon + timedelta(hours=24)), may_change(noon, noon + timedelta(hours=24, seconds=1))
+    >>> can_edit_entry_text(noon, noon + timedelta(hours=24)), can_edit_entry_text(noon, noon + timedelta(hours=24, seconds=1))
     (True, False)
     """
-    return now - received <= CHANGEABLE
+    return now - received <= EDIT_WINDOW
 
 
-def meant(name: str, text: str) -> bool:
+def is_name_mentioned(name: str, text: str) -> bool:
     """Return whether a text mentions somebody of this name, in full or by a neighbourly form of address.
 
-    >>> meant("王桂芳", "3-201 王奶奶 水管漏"), meant("王桂芳", "老王说水管漏"), meant("王桂芳", "李奶奶 水管漏")
+    >>> is_name_mentioned("王桂芳", "3-201 王奶奶 水管漏"), is_name_mentioned("王桂芳", "老王说水管漏"), is_name_mentioned("王桂芳", "李奶奶 水管漏")
     (True, True, False)
     """
     if not name:
         return False
     one, two = re.escape(name[0]), re.escape(name[:2])  # 王奶奶, 欧阳奶奶
-    return name in text or re.search(f"(?:{one}|{two})(?:{CALLED})|[老小]{one}", text) is not None
+    return name in text or re.search(f"(?:{one}|{two})(?:{FORMS_OF_ADDRESS})|[老小]{one}", text) is not None

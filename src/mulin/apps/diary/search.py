@@ -13,12 +13,12 @@ from mulin.core.records.search import SearchKind, SearchText
 DIARY = "diary"
 
 
-def marks_of(author: str) -> list[str]:
+def get_author_search_tags(author: str) -> list[str]:
     """Return the index tags that limit a search to one writer's diary."""
     return [author]
 
 
-def _texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
+def _list_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows, added = DiaryEntry.objects.order_by("pk"), DiaryAddition.objects.order_by("pk")
     things = DiaryThing.objects.order_by("pk")
     if keys is not None:
@@ -29,9 +29,11 @@ def _texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     for entry, what, whom in things.values_list("entry_id", "what", "whom"):
         later.setdefault(entry, []).extend(part for part in (what, whom) if part)
     for pk, author, text, door in rows.values_list("pk", "author", "text", "door").iterator(chunk_size=2000):
-        yield SearchText(pk, "\n".join(part for part in (door, text, *later.get(pk, ())) if part), marks_of(author))
+        yield SearchText(
+            pk, "\n".join(part for part in (door, text, *later.get(pk, ())) if part), get_author_search_tags(author)
+        )
 
 
-def register() -> None:
+def register_search() -> None:
     columns = ("door", "text", "additions__text", "things__what", "things__whom")
-    search.register(SearchKind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _texts, columns))
+    search.register(SearchKind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _list_index_texts, columns))

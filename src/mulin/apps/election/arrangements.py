@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions.date_notices import list_concerned, list_unregistered
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import VERB
+from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.core.notifications import watching
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.short_forms import ShortMessage
@@ -70,4 +70,6 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
 
 def register() -> None:
     """Have the elections watched."""
-    watching.register(watching.ArrangementWatch("election.setback", _("调整受影响的选举"), VERB, list_arrangements))
+    watching.register(
+        watching.ArrangementWatch("election.setback", _("调整受影响的选举"), RUN_PERMISSION, list_arrangements)
+    )

@@ -4,34 +4,41 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from mulin.apps.election.actions.holding import columns
+from mulin.apps.election.actions.holding import build_election_columns
 from mulin.apps.election.models import Custody, Election
 from mulin.apps.election.queries import count
-from mulin.apps.election.queries.file import JOINS, File, candidate_digest, custody_digest, of, table_digest
+from mulin.apps.election.queries.file import (
+    ELECTION_RELATIONS,
+    ElectionFile,
+    compute_candidate_digest,
+    compute_custody_digest,
+    compute_table_digest,
+    load_election_file,
+)
 from mulin.apps.election.rules.state import Vote
 from mulin.core.records import checks
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 
 
-def _vote(file: File, vote: Vote) -> Iterator[str]:
+def _describe_vote_faults(file: ElectionFile, vote: Vote) -> Iterator[str]:
     custody = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
-    if tuple(map(custody_digest, custody)) != vote.custody:
+    if tuple(map(compute_custody_digest, custody)) != vote.custody:
         yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
     tables = {one.order: one for one in file.row.tables.filter(vote=vote.number)}
     changed = [
         order
         for order, closed in vote.tables.items()
-        if order not in tables or (closed and closed.digest != table_digest(tables[order]))
+        if order not in tables or (closed and closed.digest != compute_table_digest(tables[order]))
     ]
     yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed)
-    if not changed and any(count.sums(file, vote, pile.tables) != pile.sums for pile in vote.piles):
+    if not changed and any(count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles):
         yield f"第 {vote.number} 次投票重新合计，和公布的票数不一样"
 
 
-def _wrong(file: File) -> Iterator[str]:
+def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
     row, state = file.row, file.state
-    if any(getattr(row, name) != value for name, value in columns(state).items()):
+    if any(getattr(row, name) != value for name, value in build_election_columns(state).items()):
         yield "选举的日子或者进度和台账不一致"
     if row.listed_on and not state.rules.by_meeting and row.voters.count() != state.listed:
         yield "选民的人数和台账不一致"
@@ -39,7 +46,7 @@ def _wrong(file: File) -> Iterator[str]:
         yield "委托的件数和台账不一致"
     seated = {key for keys in state.seated.values() for key in keys if state.begun_on}
     stored = {
-        key: (candidate_digest(one, file.pledges.get(one.pk, [])), one.withdrawn)
+        key: (compute_candidate_digest(one, file.pledges.get(one.pk, [])), one.withdrawn)
         for key, one in file.candidates.items()
     }
     entered = {key: (one.digest, bool(one.withdrawn)) for key, one in state.runners.items()}
@@ -47,18 +54,21 @@ def _wrong(file: File) -> Iterator[str]:
         yield "候选人、承诺或者当选的人和台账不一致"
         return
     for vote in state.votes:
-        yield from _vote(file, vote)
+        yield from _describe_vote_faults(file, vote)
 
 
-def _elections() -> Iterator[int | checks.Finding]:
+def _verify_elections() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="election"):
-        row = Election.objects.select_related(*JOINS).filter(thread=thread).first()
+        row = Election.objects.select_related(*ELECTION_RELATIONS).filter(thread=thread).first()
         try:
-            yield from (checks.Finding(thread.number, what) for what in (_wrong(of(row)) if row else ["选举不见了"]))
+            yield from (
+                checks.Finding(thread.number, what)
+                for what in (_describe_election_faults(load_election_file(row)) if row else ["选举不见了"])
+            )
         except (Refusal, LookupError, TypeError, ValueError) as error:  # a changed entry may be malformed in any way
             yield checks.Finding(thread.number, f"台账里有不合规矩的一步：{error}")
         yield 1
 
 
-def register() -> None:
-    checks.register(checks.Check("选举", Election.objects.count, _elections))
+def register_checks() -> None:
+    checks.register(checks.Check("选举", Election.objects.count, _verify_elections))

@@ -7,7 +7,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
-TELL = {
+ENTRY_SENTENCES = {
     "election_opened": _("定了选举日和规则"),
     "election_moved": _("选举改了时间或者地点"),
     "election_cancelled": _("选举取消了"),
@@ -44,9 +44,9 @@ TELL = {
 }
 
 
-def _tell(line: EntryData) -> tuple[str, str]:
-    return str(TELL.get(line.verb, TELL["redacted"])), line.payload.get("reason", "")
+def _describe_election_entry(line: EntryData) -> tuple[str, str]:
+    return str(ENTRY_SENTENCES.get(line.verb, ENTRY_SENTENCES["redacted"])), line.payload.get("reason", "")
 
 
-def register() -> None:
-    entry_text.register(["election"], _tell)
+def register_entry_text() -> None:
+    entry_text.register(["election"], _describe_election_entry)

@@ -5,23 +5,25 @@ from __future__ import annotations
 from django.urls import reverse
 
 from mulin.apps.election.models import Candidate, Election, Seat, Voter
-from mulin.apps.election.policies import ENDED, VERB
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION
 from mulin.core.people import life_events
 from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, OnMerge, build_unchanged_link
 
-RUNNING = [phase for phase in Election.Phase.values if phase not in ENDED]
+RUNNING = [phase for phase in Election.Phase.values if phase not in ENDED_PHASES]
 AT_TABLES = (Election.Phase.VOTING, Election.Phase.COUNTING)
 
 
-def name_vacancy(row: Candidate | Seat) -> str:
+def format_vacancy_key(row: Candidate | Seat) -> str:
     """Return the key of the task that asks the committee to replace a candidate or a counting table member."""
     return f"election:{row.uuid}"
 
 
-def _ask_committee(work: DepartureContext) -> None:
+def _handle_person_departure(work: DepartureContext) -> None:
     def ask(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
         title = f"{election.group.name}换届选举 {what}"
-        work.open_vacancy(name_vacancy(row), title, place_path=election.place.path, url=url, url_verb=VERB)
+        work.open_vacancy(
+            format_vacancy_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
+        )
 
     standing = Candidate.objects.filter(person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING)
     for row in standing.order_by("pk"):
@@ -51,6 +53,6 @@ life_events.register(
             ),
             build_unchanged_link("election.Seat.person", "it says who counted; the committee is asked to relieve her"),
         ),
-        end=_ask_committee,
+        end=_handle_person_departure,
     ),
 )

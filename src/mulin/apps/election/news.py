@@ -8,24 +8,24 @@ from django.urls import reverse
 
 from mulin.apps.election.models import Election
 from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import elections, of
+from mulin.apps.election.queries.file import list_visible_elections, load_election_file
 from mulin.core import news
 from mulin.core.gate import ANONYMOUS
 
 
-def _pieces(span: news.NewsPeriod) -> Iterator[news.Story]:
-    ended = elections(ANONYMOUS).filter(
+def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
+    ended = list_visible_elections(ANONYMOUS).filter(
         place__path__startswith=span.path,
         phase=Election.Phase.DONE,
         thread__entries__verb="offices_begun",
         thread__entries__at__gt=span.since,
         thread__entries__at__lte=span.until,
     )
-    for file in map(of, ended.distinct()):
+    for file in map(load_election_file, ended.distinct()):
         first, day = file.state.decided[0], file.state.day
         won = [
             f"{post.title}{row.name}（{row.line.yes}票）"
-            for report in count.reports(file)
+            for report in count.list_vote_reports(file)
             for post in report.posts
             for row in post.rows
             if row.elected and file.candidates[row.line.name].office
@@ -37,7 +37,7 @@ def _pieces(span: news.NewsPeriod) -> Iterator[news.Story]:
         ]
         text += [
             f"{one.row}承诺：{'；'.join(row.text.rstrip('。') for row in one.pledges)}。"
-            for one in plan.standing(file)
+            for one in plan.list_candidate_rows(file)
             if one.won and one.pledges
         ]
         yield news.Story(
@@ -52,5 +52,5 @@ def _pieces(span: news.NewsPeriod) -> Iterator[news.Story]:
         )
 
 
-def register() -> None:
-    news.register("election", _pieces)
+def register_news() -> None:
+    news.register("election", _list_election_stories)

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Candidate, Election
-from mulin.apps.election.policies import VERB, recused, run_by
+from mulin.apps.election.policies import RUN_PERMISSION, list_recusing_candidacies, list_runnable_elections
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
@@ -20,11 +20,11 @@ MANAGE = "access.manage"
 LOGINS_DUE, LOGINS_LISTED = timedelta(days=7), timedelta(days=30)  # not everybody wants one, so the task lapses
 
 
-def _waiting(viewer: Viewer, now: datetime) -> QuerySet[Election]:
-    return run_by(viewer).filter(due_on__lte=to_local_date(now) + AHEAD)
+def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election]:
+    return list_runnable_elections(viewer).filter(due_on__lte=to_local_date(now) + AHEAD)
 
 
-def _without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
+def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
     today = to_local_date(now)
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
     hers = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
@@ -32,16 +32,18 @@ def _without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
     return Candidate.objects.filter(viewer.build_scope_filter(MANAGE, "election__place__path"), new, ~Exists(hers))
 
 
-def register() -> None:
+def register_tasks() -> None:
     """Register the election tasks, and withhold the tasks of an election's meeting from its candidates."""
-    owed.register_recusal("election", owed.Recusal("meeting.call", recused, "election__meeting__thread__number"))
+    owed.register_recusal(
+        "election", owed.Recusal("meeting.call", list_recusing_candidacies, "election__meeting__thread__number")
+    )
     owed.register(
         owed.TaskType(
             name="election.next",
             title=_("推进换届选举"),
-            verb=VERB,
+            verb=RUN_PERMISSION,
             icon="vote",
-            rows=_waiting,
+            rows=_list_elections_due_soon,
             day="due_on",
             text="thread__title",
             key="thread__number",
@@ -54,7 +56,7 @@ def register() -> None:
             title=_("给新当选的人开通账号"),
             verb=MANAGE,
             icon="key-round",
-            rows=_without_login,
+            rows=_list_elected_without_login,
             day="office__starts_on",
             due=lambda day: day + LOGINS_DUE,
             text="office__holder_name",

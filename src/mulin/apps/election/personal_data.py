@@ -13,7 +13,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Candidate, Custody, Election, Objection, Seat, Voter
-from mulin.apps.election.policies import ENDED
+from mulin.apps.election.policies import ENDED_PHASES
 from mulin.apps.election.queries import file
 from mulin.apps.election.rules import marks
 from mulin.core.gate import Viewer
@@ -27,10 +27,10 @@ from mulin.core.refusals import require
 
 RUNNING = _("选举还没有结束，名单要留着")
 PUBLIC = _("候选人和得票要依法公布、存档")
-OVER, TABLE_OVER = Q(election__phase__in=ENDED), Q(table__election__phase__in=ENDED)
+OVER, TABLE_OVER = Q(election__phase__in=ENDED_PHASES), Q(table__election__phase__in=ENDED_PHASES)
 
 
-def forget_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
+def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
     """Erase the author, text and ruling of election objections."""
     found = rows.select_related("election__thread", "text", "ruling")
     redact_sealed_texts(
@@ -39,15 +39,17 @@ def forget_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> i
     return rows.update(person=None)
 
 
-def _kept_boxes(person: Person) -> list[Custody]:
+def _list_box_custodies(person: Person) -> list[Custody]:
     """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
     rows = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
-    return [one for one in rows.filter(keepers__contains=person.name) if person.name in marks.names(one.keepers)]
+    return [
+        one for one in rows.filter(keepers__contains=person.name) if person.name in marks.split_typed_names(one.keepers)
+    ]
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     def row(election: Election, what: object, text: str, stays: object = RUNNING) -> PersonalDataRow:
-        why = "" if stays is RUNNING and election.phase in ENDED else str(stays)
+        why = "" if stays is RUNNING and election.phase in ENDED_PHASES else str(stays)
         return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, why)
 
     for voter in Voter.objects.filter(person=person):
@@ -55,31 +57,31 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
         if voter.holder:
             yield row(voter.election, _("委托投票"), voter.holder.name)
     for objection in Objection.objects.filter(person=person):
-        to_result = objection.order in file.of(objection.election).state.result_objections
+        to_result = objection.order in file.load_election_file(objection.election).state.result_objections
         yield row(objection.election, _("对结果的异议") if to_result else _("对名单的申诉"), objection.text.text)
     for seat in Seat.objects.filter(person=person):
         yield row(seat.table.election, _("唱票、计票"), seat.get_role_display())
-    for one in _kept_boxes(person):
+    for one in _list_box_custodies(person):
         yield row(one.box.election, _("看管票箱"), one.box.name)
     for candidate in Candidate.objects.filter(person=person):
         words = " ".join([candidate.speech, *(one.text for one in candidate.pledges.all())])
         yield row(candidate.election, _("候选人"), words.strip(), PUBLIC)
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     for rows, over in ((Voter.objects, OVER), (Objection.objects, OVER), (Seat.objects, TABLE_OVER)):
         yield ErasureOutcome(rows.filter(over, person=person))
         yield ErasureOutcome(rows.filter(~over, person=person), str(RUNNING))
     yield ErasureOutcome(Candidate.objects.filter(person=person), str(PUBLIC))
 
 
-def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    gone = forget_objections(Objection.objects.filter(OVER, person=person), by, now)
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+    gone = erase_election_objections(Objection.objects.filter(OVER, person=person), by, now)
     gone += Voter.objects.filter(OVER, person=person).update(person=None, name=ERASED_NAME, box=None)
     gone += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
-    for one in _kept_boxes(person):
-        if one.box.election.phase in ENDED:
-            names = [ERASED_NAME if name == person.name else name for name in marks.names(one.keepers)]
+    for one in _list_box_custodies(person):
+        if one.box.election.phase in ENDED_PHASES:
+            names = [ERASED_NAME if name == person.name else name for name in marks.split_typed_names(one.keepers)]
             gone += Custody.objects.filter(pk=one.pk).update(keepers="、".join(names)[:400])
     # Only rows of running elections are left: they keep the name and lose the link to the person.
     running = sum(
@@ -89,25 +91,26 @@ def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     return ErasureResult(gone, tuple((n, str(why)) for n, why in ((running, RUNNING), (stood, PUBLIC)) if n))
 
 
-def _settle(work: merging.MergeContext) -> None:
+def _require_not_registered_twice(work: merging.MergeContext) -> None:
     kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
     twice = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=kinds)
     require(not twice.exists(), _("这两份登记都在选民名单上，请先从名单上去掉一份。"))
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the app's personal data and its part in merging person records."""
     with_person = ("election.Voter", "election.Objection", "election.Seat", "election.Candidate")
     personal_data.register(
         "election",
         _("选举"),
-        lines=_lines,
-        fates=_fates,
-        erase=_erase,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=[*with_person, "election.Custody", "election.Pledge"],
         rank=46,
         busy=lambda: Voter.objects.filter(~OVER).exclude(person=None).values("person"),
     )
     merging.register(
-        "election", merging.MergeRules(moves=tuple(f"{one}.person" for one in with_person), settle=_settle)
+        "election",
+        merging.MergeRules(moves=tuple(f"{one}.person" for one in with_person), settle=_require_not_registered_twice),
     )

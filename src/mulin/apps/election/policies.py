@@ -12,12 +12,12 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
 from mulin.core.places.normal import build_name_key
 
-VERB = "election.run"
-OVERSEE = "election.oversee"
-ENDED = (Election.Phase.DONE, Election.Phase.CANCELLED)
+RUN_PERMISSION = "election.run"
+OVERSEE_PERMISSION = "election.oversee"
+ENDED_PHASES = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 
-def concerned(name: str, person: str = "") -> QuerySet[Candidate]:
+def list_household_candidacies(name: str, person: str = "") -> QuerySet[Candidate]:
     """Return the active candidacies of a person or of anybody at the same door; without a record, match by name."""
     door = Q(person__place__kind=Kind.DOOR, person__place__people__left_on=None)
     if person:
@@ -28,29 +28,30 @@ def concerned(name: str, person: str = "") -> QuerySet[Candidate]:
     return Candidate.objects.filter(hers, withdrawn=False).exclude(proposer=Candidate.Proposer.BALLOT, checker="")
 
 
-def recused(viewer: Viewer) -> QuerySet[Candidate]:
+def list_recusing_candidacies(viewer: Viewer) -> QuerySet[Candidate]:
     """Return the candidacies that bar the viewer from running an unfinished election and its meeting."""
-    return concerned(viewer.name, viewer.person).exclude(election__phase__in=ENDED)
+    return list_household_candidacies(viewer.name, viewer.person).exclude(election__phase__in=ENDED_PHASES)
 
 
-def run_by(viewer: Viewer) -> QuerySet[Election]:
+def list_runnable_elections(viewer: Viewer) -> QuerySet[Election]:
     """Return the elections that the viewer may run; recusal ends once the elected have taken office."""
-    return Election.objects.filter(_runs(viewer))
+    return Election.objects.filter(_build_runnable_filter(viewer))
 
 
-def oversees(viewer: Viewer, row: Election) -> bool:
+def may_oversee_election(viewer: Viewer, row: Election) -> bool:
     """Return whether the viewer acts for the higher body; a candidate's household never does, even afterwards."""
     return (
-        viewer.can(OVERSEE, row.place.path) and not concerned(viewer.name, viewer.person).filter(election=row).exists()
+        viewer.can(OVERSEE_PERMISSION, row.place.path)
+        and not list_household_candidacies(viewer.name, viewer.person).filter(election=row).exists()
     )
 
 
-def _runs(viewer: Viewer) -> Q:
-    aside = concerned(viewer.name, viewer.person).values("election")
-    return viewer.build_scope_filter(VERB, "place__path") & (Q(phase=Election.Phase.DONE) | ~Q(pk__in=aside))
+def _build_runnable_filter(viewer: Viewer) -> Q:
+    aside = list_household_candidacies(viewer.name, viewer.person).values("election")
+    return viewer.build_scope_filter(RUN_PERMISSION, "place__path") & (Q(phase=Election.Phase.DONE) | ~Q(pk__in=aside))
 
 
-class Policy:
+class ElectionRowPolicy:
     """The access policy for rows tied to an election by `column`: public if `public`, else for its staff."""
 
     def __init__(self, column: str, *, public: bool = False) -> None:
@@ -64,7 +65,11 @@ class Policy:
         """Return the rows that the viewer may see; for the purpose `run`, only those of elections the viewer runs."""
         if self.public and purpose != "run":
             return rows
-        seen = _runs(viewer) if rows.model is Election else Q((self.lookup, run_by(viewer)))
+        seen = (
+            _build_runnable_filter(viewer)
+            if rows.model is Election
+            else Q((self.lookup, list_runnable_elections(viewer)))
+        )
         return rows.filter(seen | self.shared(viewer) if viewer.person and purpose != "run" else seen)
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
@@ -72,7 +77,7 @@ class Policy:
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, "read" if verb == "read" else "run").exists()
 
 
-class VoterPolicy(Policy):
+class VoterPolicy(ElectionRowPolicy):
     """The access policy for voters: each sees their own row, and the others once the list is posted."""
 
     def shared(self, viewer: Viewer) -> Q:
@@ -81,7 +86,7 @@ class VoterPolicy(Policy):
         return Q(person__uuid=viewer.person) | Q(election__in=hers.values("election"))
 
 
-class ObjectionPolicy(Policy):
+class ObjectionPolicy(ElectionRowPolicy):
     """The access policy for election objections, which objectors may read if they are their own."""
 
     def shared(self, viewer: Viewer) -> Q:
@@ -89,10 +94,10 @@ class ObjectionPolicy(Policy):
         return Q(person__uuid=viewer.person)
 
 
-def register() -> None:
-    gate.register(Election, Policy("pk", public=True))
-    gate.register(Candidate, Policy("election", public=True))
+def register_policies() -> None:
+    gate.register(Election, ElectionRowPolicy("pk", public=True))
+    gate.register(Candidate, ElectionRowPolicy("election", public=True))
     gate.register(Voter, VoterPolicy("election"))
     gate.register(Objection, ObjectionPolicy("election"))
-    gate.register(Custody, Policy("box__election"))
-    gate.register(Seat, Policy("table__election"))
+    gate.register(Custody, ElectionRowPolicy("box__election"))
+    gate.register(Seat, ElectionRowPolicy("table__election"))

@@ -8,9 +8,9 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.policies import VERB
+from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.usual import SHIPPED, Rules, from_facts
+from mulin.apps.election.rules.usual import SHIPPED, ElectionRules, parse_election_rules
 from mulin.core.fields import WholeNumberField
 from mulin.core.meetings import kinds
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
@@ -24,7 +24,7 @@ RANGES = {
 }
 
 
-def _fields(rules: Rules) -> dict[str, forms.Field]:
+def _build_rule_fields(rules: ElectionRules) -> dict[str, forms.Field]:
     made: dict[str, forms.Field] = {
         name: WholeNumberField(label=wording.LABELS[name], min_value=least, max_value=most)
         for name, (least, most) in RANGES.items()
@@ -44,7 +44,7 @@ def _fields(rules: Rules) -> dict[str, forms.Field]:
     return made
 
 
-def _laxer(above: Rules, name: str, value: Any) -> bool:
+def _is_laxer_than_binding(above: ElectionRules, name: str, value: Any) -> bool:
     """Return whether a value is laxer than one that the law or the sub-district has made binding."""
     held = getattr(above, name)
     if above.source(name) in {LOCAL, UNVERIFIED} or value == held:
@@ -53,20 +53,20 @@ def _laxer(above: Rules, name: str, value: Any) -> bool:
     return name not in RANGES or bool(value > held if name == "proxies" else value < held)
 
 
-def _in_short(rules: Rules) -> str:
+def _summarize_rules(rules: ElectionRules) -> str:
     said = gettext("%(title)s：%(words)s")
-    return gettext("；").join(said % vars(wording.figure(rules, one)) for one in ("turnout", "majority"))
+    return gettext("；").join(said % vars(wording.get_rule_figure(rules, one)) for one in ("turnout", "majority"))
 
 
-def register() -> None:
+def register_procedures() -> None:
     kind = kinds.RuleKind(
         shipped=SHIPPED,
-        read=from_facts,
-        figures=lambda rules, _earlier: wording.figures(rules),
-        in_short=_in_short,
-        laxer=_laxer,
-        verb=VERB,
-        fields=_fields,
+        read=parse_election_rules,
+        figures=lambda rules, _earlier: wording.list_rule_figures(rules),
+        in_short=_summarize_rules,
+        laxer=_is_laxer_than_binding,
+        verb=RUN_PERMISSION,
+        fields=_build_rule_fields,
         title=_("选举的规则"),
         kept=_("已经开始办的选举还按原来的规则。"),
     )

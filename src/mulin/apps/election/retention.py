@@ -9,8 +9,8 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Custody, Election, Objection, Seat, Voter
-from mulin.apps.election.personal_data import forget_objections
-from mulin.apps.election.policies import ENDED
+from mulin.apps.election.personal_data import erase_election_objections
+from mulin.apps.election.policies import ENDED_PHASES
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.places.queries import build_village_filter
@@ -18,10 +18,10 @@ from mulin.core.records import retention
 from mulin.core.records.provisions import VILLAGES_EXEMPT
 
 
-def _due(now: datetime, days: int) -> QuerySet[Election]:
+def _list_expired_elections(now: datetime, days: int) -> QuerySet[Election]:
     voters = Voter.objects.filter(election=OuterRef("pk")).exclude(name=ERASED_NAME)
     seats = Seat.objects.filter(table__election=OuterRef("pk")).exclude(name=ERASED_NAME)
-    old = Election.objects.filter(phase__in=ENDED, starts_at__lt=retention.compute_retention_cutoff(now, days))
+    old = Election.objects.filter(phase__in=ENDED_PHASES, starts_at__lt=retention.compute_retention_cutoff(now, days))
     return (
         old.filter(Exists(voters) | Exists(seats))
         .exclude(build_village_filter("place__path"))
@@ -30,19 +30,26 @@ def _due(now: datetime, days: int) -> QuerySet[Election]:
     )
 
 
-def _remove(rows: Sequence[Election], now: datetime) -> int:
-    forget_objections(Objection.objects.filter(election__in=rows), SYSTEM, now)
+def _erase_election_names(rows: Sequence[Election], now: datetime) -> int:
+    erase_election_objections(Objection.objects.filter(election__in=rows), SYSTEM, now)
     Voter.objects.filter(election__in=rows).update(person=None, name=ERASED_NAME, box=None)
     Seat.objects.filter(table__election__in=rows).update(person=None, name=ERASED_NAME)
     Custody.objects.filter(box__election__in=rows).update(keepers=ERASED_NAME)
     return len(rows)
 
 
-def register() -> None:
+def register_retention() -> None:
     source = _("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     title = _("选民名单和计票的人")
     retention.register(
         retention.RetentionCategory(
-            "election.names", title, retention.FOREVER, source, _due, _remove, archive=True, exempt=VILLAGES_EXEMPT
+            "election.names",
+            title,
+            retention.FOREVER,
+            source,
+            _list_expired_elections,
+            _erase_election_names,
+            archive=True,
+            exempt=VILLAGES_EXEMPT,
         )
     )

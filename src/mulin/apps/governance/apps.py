@@ -19,11 +19,11 @@ class GovernanceConfig(AppConfig):
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings import audience  # noqa: PLC0415
 
-        checks.register()
-        personal_data.register()
-        retention.register()
-        owed.register()
-        policies.register()
-        entry_text.register()
-        audience.register(self.label, demands.concerned)
-        events.subscribe(events.ResolutionRevoked, mandates.on_revoked)
+        checks.register_checks()
+        personal_data.register_personal_data()
+        retention.register_retention()
+        owed.register_tasks()
+        policies.register_policies()
+        entry_text.register_entry_text()
+        audience.register(self.label, demands.list_demand_signer_recipients)
+        events.subscribe(events.ResolutionRevoked, mandates.on_resolution_revoked)

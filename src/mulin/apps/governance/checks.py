@@ -9,16 +9,27 @@ from mulin.core.records import checks
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 
-KINDS: dict[str, type[Demand | Mandate | Review]] = {"demand": Demand, "mandate": Mandate, "rating": Review}
+MODELS_BY_THREAD_KIND: dict[str, type[Demand | Mandate | Review]] = {
+    "demand": Demand,
+    "mandate": Mandate,
+    "rating": Review,
+}
 
 
-def _compare() -> Iterator[int | checks.Finding]:
-    for thread in Thread.objects.filter(kind__in=KINDS):
-        row, lines = KINDS[thread.kind].objects.filter(thread=thread).first(), load_thread_entries(thread)
+def _verify_governance_records() -> Iterator[int | checks.Finding]:
+    for thread in Thread.objects.filter(kind__in=MODELS_BY_THREAD_KIND):
+        row, lines = (
+            MODELS_BY_THREAD_KIND[thread.kind].objects.filter(thread=thread).first(),
+            load_thread_entries(thread),
+        )
         if row is None or not lines or row.facts() != lines[-1].payload:
             yield checks.Finding(thread.number, f"{thread.title}和台账不一致")
         yield 1
 
 
-def register() -> None:
-    checks.register(checks.Check("居民自治", Thread.objects.filter(kind__in=KINDS).count, _compare))
+def register_checks() -> None:
+    checks.register(
+        checks.Check(
+            "居民自治", Thread.objects.filter(kind__in=MODELS_BY_THREAD_KIND).count, _verify_governance_records
+        )
+    )

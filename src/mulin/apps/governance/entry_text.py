@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.governance.checks import KINDS
+from mulin.apps.governance.checks import MODELS_BY_THREAD_KIND
 from mulin.core.records import entry_text
 
-TELL = {
+ENTRY_SENTENCES = {
     "demand_started": _("有人提议开会"),
     "demand_signed": _("又有人联名"),
     "demand_withdrawn": _("有人撤回联名"),
@@ -19,5 +19,7 @@ TELL = {
 }
 
 
-def register() -> None:
-    entry_text.register(KINDS, lambda line: (str(TELL[line.verb]), line.payload.get("reason", "")))
+def register_entry_text() -> None:
+    entry_text.register(
+        MODELS_BY_THREAD_KIND, lambda line: (str(ENTRY_SENTENCES[line.verb]), line.payload.get("reason", ""))
+    )

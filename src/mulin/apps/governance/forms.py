@@ -22,7 +22,7 @@ class SignForm(forms.Form):
     of_age = forms.BooleanField(label=_("核对过生日，已经成年"), required=False, widget=forms.HiddenInput)
 
 
-class SheetForm(SignForm):
+class SignatureSheetForm(SignForm):
     """The form for signatures collected on paper or at the counter."""
 
     names = forms.CharField(
@@ -33,7 +33,7 @@ class SheetForm(SignForm):
     )
 
 
-class WhoForm(forms.Form):
+class ResidentLookupForm(forms.Form):
     """A form that names one resident by name, door or card number."""
 
     who = forms.CharField(label=_("姓名、门牌或卡号"), max_length=120)
@@ -103,7 +103,7 @@ class SubjectForm(TokenForm):
         return data
 
 
-class VotesForm(TokenForm):
+class CommitteeVotesForm(TokenForm):
     """The form for each committee member's fit, fair and unfit votes."""
 
     confirmed = forms.BooleanField(label=_("票数核对无误"), required=False, widget=forms.HiddenInput)

@@ -57,9 +57,9 @@ class Demand(Registered):
         return rules.PROCEDURES[self.body][self.place.kind]
 
     @property
-    def support(self) -> list[rules.Support]:
+    def support(self) -> list[rules.DemandSupport]:
         """Return the signature counts as of the last change, one per counting method."""
-        return [rules.Support(**one) for one in self.counts]
+        return [rules.DemandSupport(**one) for one in self.counts]
 
     def facts(self) -> dict[str, Any]:
         """Return the demand's entry payload, without the topic, so that an abusive topic can be erased."""
@@ -131,7 +131,7 @@ class Rating(models.Model):
     @property
     def grade(self) -> str:
         """Return the member's grade, as a key of `rules.GRADES`."""
-        return rules.grade(self.fit, self.unfit, self.review.present)
+        return rules.compute_appraisal_grade(self.fit, self.unfit, self.review.present)
 
     @property
     def result(self) -> str:

@@ -16,7 +16,7 @@ from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 
 
-def _sheet(
+def _build_record_sheet(
     row: Demand | Review | Meeting, title: str, blocks: list[typeset.Block], day: date, link: str = ""
 ) -> typeset.Record:
     return typeset.Record(
@@ -31,36 +31,38 @@ def _sheet(
     )
 
 
-def _columns(*titles: object) -> list[typeset.Column]:
+def _build_equal_columns(*titles: object) -> list[typeset.Column]:
     return [typeset.Column(str(title), 2) for title in titles]
 
 
-def signatures(demand: Demand, day: date, link: str) -> typeset.Record:
+def build_signature_sheet(demand: Demand, day: date, link: str) -> typeset.Record:
     """Build a blank sheet for collecting a demand's signatures from door to door."""
     blocks: list[typeset.Block] = [
         typeset.Facts(
             [(_("开什么会"), f"{demand.area.title} {demand.get_body_display()}"), (_("要议什么"), demand.topic)]
         ),
-        typeset.Table(_columns(_("姓名"), _("门牌"), _("签名"), _("日期")), [[""] * 4] * 10, row_mm=12),
+        typeset.Table(_build_equal_columns(_("姓名"), _("门牌"), _("签名"), _("日期")), [[""] * 4] * 10, row_mm=12),
         typeset.Paragraph(_("请本人签名，签好交到服务台。")),
     ]
-    return _sheet(demand, _("联名提议开会"), blocks, day, link)
+    return _build_record_sheet(demand, _("联名提议开会"), blocks, day, link)
 
 
-def ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
+def build_appraisal_ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
     """Build the secret ballot for appraising all committee members."""
     columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
     table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
-    made = _sheet(meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day)
+    made = _build_record_sheet(
+        meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day
+    )
     return replace(made, size=16)
 
 
-def result(review: Review, day: date, link: str) -> typeset.Record:
+def build_appraisal_result_sheet(review: Review, day: date, link: str) -> typeset.Record:
     """Build the printout of a committee appraisal's published result."""
     rows = [[one.name, str(one.fit), str(one.fair), str(one.unfit), one.result] for one in review.ratings.all()]
     blocks: list[typeset.Block] = [
         typeset.Facts([(_("会议"), review.meeting.title), (_("在场有表决权的人"), str(review.present))]),
-        typeset.Table(_columns(_("姓名"), *GRADES.values(), _("结果")), rows),
+        typeset.Table(_build_equal_columns(_("姓名"), *GRADES.values(), _("结果")), rows),
         typeset.Signing([_("主持人"), _("监票")]),
     ]
-    return _sheet(review, _("民主评议结果"), blocks, day, link)
+    return _build_record_sheet(review, _("民主评议结果"), blocks, day, link)

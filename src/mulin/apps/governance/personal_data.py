@@ -13,36 +13,36 @@ from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
-STAYS = _("任职期间的评议结果要依法公布、存档")
+RETENTION_REASON = _("任职期间的评议结果要依法公布、存档")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for one in Signature.objects.filter(person=person).select_related("demand__thread"):
         yield PersonalDataRow(one.at, str(_("联名提议开会")), one.demand.topic, one.demand.thread.number)
     for rating in Rating.objects.filter(person=person).select_related("review__thread"):
         thread = rating.review.thread
-        yield PersonalDataRow(thread.opened_at, str(_("民主评议")), rating.result, thread.number, str(STAYS))
+        yield PersonalDataRow(thread.opened_at, str(_("民主评议")), rating.result, thread.number, str(RETENTION_REASON))
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Signature.objects.filter(person=person))
-    yield ErasureOutcome(Rating.objects.filter(person=person), str(STAYS))
+    yield ErasureOutcome(Rating.objects.filter(person=person), str(RETENTION_REASON))
 
 
-def _forget(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
+def _erase_personal_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     gone = Signature.objects.filter(person=person).update(person=None, recorded_by="")
     rated = Rating.objects.filter(person=person).update(person=None)
-    return ErasureResult(gone, ((rated, str(STAYS)),) if rated else ())
+    return ErasureResult(gone, ((rated, str(RETENTION_REASON)),) if rated else ())
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the app's personal data and its part in merging person records."""
     personal_data.register(
         "governance",
         _("联名和民主评议"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=["governance.Signature", "governance.Rating"],
         rank=48,
         busy=lambda: Signature.objects.exclude(person=None).values("person"),

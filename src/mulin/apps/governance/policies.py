@@ -22,7 +22,7 @@ class SignaturePolicy:
         return self.visible(Signature.objects.filter(pk=row.pk), viewer, verb).exists()
 
 
-def register() -> None:
+def register_policies() -> None:
     for model in (Demand, Mandate, Review, Rating):
         gate.register(model, gate.PublicPolicy())
     gate.register(Signature, SignaturePolicy())

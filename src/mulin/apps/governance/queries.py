@@ -28,7 +28,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import to_local_date
 
 
-def representatives(place: Place, day: date) -> list[ServingMember]:
+def list_representatives(place: Place, day: date) -> list[ServingMember]:
     """Return the members of the representatives' group or, without one, those listed for their latest meeting."""
     lines = Listed.objects.filter(meeting__place=place, meeting__kind="delegates", capacity=Capacity.REPRESENTATIVE)
     latest = lines.filter(meeting=Subquery(lines.order_by("-meeting").values("meeting")[:1])).select_related("person")
@@ -37,15 +37,15 @@ def representatives(place: Place, day: date) -> list[ServingMember]:
     ]
 
 
-def signers(demand: Demand) -> QuerySet[Person]:
+def list_demand_signers(demand: Demand) -> QuerySet[Person]:
     """Return each person who signed a demand, once even if two merged records both signed."""
     return Person.objects.filter(pk__in=demand.signatures.values("person")).select_related("place").order_by("pk")
 
 
-def support(demand: Demand, day: date) -> Iterator[rules.Support]:
+def count_demand_support(demand: Demand, day: date) -> Iterator[rules.DemandSupport]:
     """Count a demand's signatures by every method that the procedure allows, ignoring people who have left."""
     procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
-    people = list(signers(demand).exclude(left_on__lte=day))
+    people = list(list_demand_signers(demand).exclude(left_on__lte=day))
     if share := procedure.demand_share:
         total = count_electorate(demand.area.path, day)
         homes = {one.place for one in people if one.place_path.startswith(demand.area.path)}
@@ -53,25 +53,25 @@ def support(demand: Demand, day: date) -> Iterator[rules.Support]:
         ways = {"owners": doors} if demand.body == Demand.Body.OWNERS else {"adults": (len(people), total["adults"])}
         if procedure.held_in == Kind.COMMUNITY:  # the village law has no count by household
             ways["households"] = doors
-        yield from (rules.Support(way, n, of, share.least(of)) for way, (n, of) in ways.items() if of)
-    if (share := procedure.demand_representatives) and (members := representatives(demand.place, day)):
+        yield from (rules.DemandSupport(way, n, of, share.least(of)) for way, (n, of) in ways.items() if of)
+    if (share := procedure.demand_representatives) and (members := list_representatives(demand.place, day)):
         signed = sum(any(member.is_same_person(one.pk, one.name) for one in people) for member in members)
-        yield rules.Support("representatives", signed, len(members), share.least(len(members)))
+        yield rules.DemandSupport("representatives", signed, len(members), share.least(len(members)))
 
 
-def demanded_meetings(number: str | OuterRef, body: str | OuterRef) -> QuerySet[Meeting]:
+def list_demanded_meetings(number: str | OuterRef, body: str | OuterRef) -> QuerySet[Meeting]:
     """Return the uncancelled meetings of the demanded kind with the demand on their agenda, latest first."""
     return Meeting.objects.filter(agenda__about=number, kind=body).exclude(state="cancelled").order_by("-pk")
 
 
-def last_held(body: str) -> Subquery:
+def build_last_meeting_subquery(body: str) -> Subquery:
     """Return a subquery for when a body last met at the outer place; an appraisal counts once its votes are in."""
     which = Q(committee_review__isnull=False) if body == "appraisal" else Q(kind=body, state__in=HELD_STATES)
     return Subquery(Meeting.objects.filter(which, place=OuterRef("pk")).order_by("-starts_at").values("starts_at")[:1])
 
 
 @dataclass(frozen=True)
-class Regular:
+class RegularMeeting:
     """A meeting that must be held in every period, with its last date and next deadline."""
 
     procedure: Procedure
@@ -79,12 +79,12 @@ class Regular:
     due: date
 
 
-def regular(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[Regular]]]:
+def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[RegularMeeting]]]:
     """Yield each community with its recurring statutory meetings and their deadlines."""
     known = {one.code: one for one in list_procedures_in_force(today)}
     own = {(row.place_id, row.code): row for row in list_started_local_figures(today)}
     switches = get_feature_switches()
-    for place in places.annotate(**{body: last_held(body) for body in rules.REGULAR}):
+    for place in places.annotate(**{body: build_last_meeting_subquery(body) for body in rules.REGULAR}):
         found = []
         for body in rules.REGULAR:
             code, at = rules.PROCEDURES[body][place.kind], getattr(place, body)
@@ -92,5 +92,11 @@ def regular(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[
             if procedure.every_months:
                 last = to_local_date(at) if at else None
                 since = switches.get_enabled_since("governance", place.path)
-                found.append(Regular(procedure, last, rules.next_due(last, procedure.every_months, today, since=since)))
+                found.append(
+                    RegularMeeting(
+                        procedure,
+                        last,
+                        rules.compute_next_meeting_deadline(last, procedure.every_months, today, since=since),
+                    )
+                )
         yield place, found

@@ -12,19 +12,25 @@ from mulin.apps.governance.models import Signature
 from mulin.core.records import retention
 
 
-def _due(now: datetime, days: int) -> QuerySet[Signature]:
+def _list_expired_signatures(now: datetime, days: int) -> QuerySet[Signature]:
     old = Signature.objects.filter(demand__thread__changed_at__lt=retention.compute_retention_cutoff(now, days))
     return old.exclude(person=None).order_by("pk")
 
 
-def _remove(rows: Sequence[Signature], _now: datetime) -> int:
+def _anonymize_signatures(rows: Sequence[Signature], _now: datetime) -> int:
     return Signature.objects.filter(pk__in=[row.pk for row in rows]).update(person=None, recorded_by="")
 
 
-def register() -> None:
+def register_retention() -> None:
     title, source = _("联名的名单"), _("跟会议记录一起保存，是本地定的")
     retention.register(
         retention.RetentionCategory(
-            "governance.signatures", title, retention.FOREVER, source, _due, _remove, archive=True
+            "governance.signatures",
+            title,
+            retention.FOREVER,
+            source,
+            _list_expired_signatures,
+            _anonymize_signatures,
+            archive=True,
         )
     )

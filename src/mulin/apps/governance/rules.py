@@ -20,7 +20,7 @@ PROCEDURES = {
     "owners": {"community": "owners", "village": "owners"},
 }
 REGULAR = ("assembly", "delegates", "appraisal")
-WAYS = {
+COUNTING_METHODS = {
     "adults": _("按成年人算"),
     "households": _("按户算"),
     "representatives": _("按代表算"),
@@ -44,8 +44,8 @@ APPRAISALS = {
 
 
 @dataclass(frozen=True)
-class Support:
-    """A demand's signatures counted by one of the `WAYS`; reaching the threshold by any one suffices."""
+class DemandSupport:
+    """A demand's signatures counted by one of the `COUNTING_METHODS`; reaching the threshold by any one suffices."""
 
     way: str
     signed: int
@@ -55,7 +55,7 @@ class Support:
     @property
     def title(self) -> str:
         """Return the label of the counting method."""
-        return str(WAYS[self.way])
+        return str(COUNTING_METHODS[self.way])
 
     @property
     def missing(self) -> int:
@@ -63,21 +63,23 @@ class Support:
         return max(0, self.needed - self.signed)
 
 
-def period_end(day: date, months: int) -> date:
+def compute_period_end(day: date, months: int) -> date:
     """Return the last day of a day's calendar quarter, half-year or year; `months` must divide twelve."""
     year, month = divmod(((day.year * 12 + day.month - 1) // months + 1) * months, 12)
     return date(year, month + 1, 1) - timedelta(days=1)
 
 
-def next_due(last: date | None, months: int, today: date, *, since: date = date.min) -> date:
+def compute_next_meeting_deadline(last: date | None, months: int, today: date, *, since: date = date.min) -> date:
     """Return the end of the period after the last meeting's, or of the current period if none is on record.
 
     Periods that ended before `since`, when the practice was switched on, are ignored.
     """
-    return period_end(max(since, period_end(last, months) + timedelta(days=1)) if last else today, months)
+    return compute_period_end(
+        max(since, compute_period_end(last, months) + timedelta(days=1)) if last else today, months
+    )
 
 
-def grade(fit: int, unfit: int, present: int) -> str:
+def compute_appraisal_grade(fit: int, unfit: int, present: int) -> str:
     """Return "fit" or "unfit" if more than half of those present voted so, otherwise "fair"."""
     if HALF.reached(unfit, present):
         return "unfit"

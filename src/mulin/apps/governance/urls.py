@@ -8,16 +8,16 @@ from mulin.apps.governance.views import communities, demands, mandates, reviews
 
 app_name = "governance"
 urlpatterns = [
-    path("governance/", communities.overview, name="overview"),
-    path("governance/<str:code>/", communities.community, name="community"),
-    path("governance/<str:code>/demand/", demands.start, name="start"),
-    path("demands/<str:number>/", demands.demand, name="demand"),
-    path("demands/<str:number>/sheet.pdf", demands.sheet, name="demand_pdf"),
-    path("mandates/<str:number>/", mandates.mandate, name="mandate"),
-    path("ratings/<str:number>/", reviews.result, name="rating"),
-    path("ratings/<str:number>/result.pdf", reviews.result_pdf, name="rating_pdf"),
-    path("desk/governance/<str:code>/mandate/", mandates.grant, name="grant"),
-    path("desk/meetings/<str:number>/items/<int:order>/subject/", mandates.item, name="item"),
-    path("desk/meetings/<str:number>/ratings/", reviews.rate, name="rate"),
-    path("desk/meetings/<str:number>/ratings/ballot.pdf", reviews.ballot, name="ballot_pdf"),
+    path("governance/", communities.show_governance_overview, name="overview"),
+    path("governance/<str:code>/", communities.show_community_governance, name="community"),
+    path("governance/<str:code>/demand/", demands.submit_new_demand, name="start"),
+    path("demands/<str:number>/", demands.show_meeting_demand, name="demand"),
+    path("demands/<str:number>/sheet.pdf", demands.download_signature_sheet, name="demand_pdf"),
+    path("mandates/<str:number>/", mandates.show_mandate, name="mandate"),
+    path("ratings/<str:number>/", reviews.show_appraisal_result, name="rating"),
+    path("ratings/<str:number>/result.pdf", reviews.download_appraisal_result, name="rating_pdf"),
+    path("desk/governance/<str:code>/mandate/", mandates.submit_new_mandate, name="grant"),
+    path("desk/meetings/<str:number>/items/<int:order>/subject/", mandates.edit_agenda_item_subject, name="item"),
+    path("desk/meetings/<str:number>/ratings/", reviews.edit_committee_ratings, name="rate"),
+    path("desk/meetings/<str:number>/ratings/ballot.pdf", reviews.download_appraisal_ballot, name="ballot_pdf"),
 ]

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Case, Note
 from mulin.apps.mediation.notices import address_parties
-from mulin.apps.mediation.policies import VERB
+from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
@@ -41,7 +41,7 @@ from mulin.core.refusals import require
 
 LONGEST = 4000
 Who = Person | GuestDetails | str  # a text is the name of a firm, or of somebody who left no telephone
-NEWS = {
+PHASE_NOTIFICATIONS = {
     "asking": "社区想为您调解一件纠纷，请告诉我们同意不同意。",
     "talking": "各方都同意调解了，调解员会和您约时间。",
     "signed": "调解协议生效了，请收好您的一份。{court}",
@@ -51,7 +51,7 @@ NEWS = {
 
 
 @dataclass
-class _CaseTransaction(FoldedTransaction[rules.State]):
+class _CaseTransaction(FoldedTransaction[rules.MediationState]):
     """A locked case with its state; entries and notes are skipped for a replayed form."""
 
     case: Case
@@ -60,13 +60,15 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
     def thread(self) -> Thread:
         return self.case.thread
 
-    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.State:
+    def apply_entry(
+        self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
+    ) -> rules.MediationState:
         return self.state if self.is_replay else super().apply_entry(verb, payload, on_behalf_of=on_behalf_of)
 
-    def check_entry(self, entry: EntryData) -> rules.State:
-        return rules.step(self.state, entry)
+    def check_entry(self, entry: EntryData) -> rules.MediationState:
+        return rules.apply_mediation_entry(self.state, entry)
 
-    def project_entry(self, entry: EntryData, _before: rules.State, /) -> None:
+    def project_entry(self, entry: EntryData, _before: rules.MediationState, /) -> None:
         case, before = self.case, self.case.phase
         case.phase, case.due_on = self.state.phase, self.state.due_on
         case.save()
@@ -74,8 +76,8 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
         self.update_meeting()
         anew = case.phase != before or entry.verb in ("party_added", "mediator_changed")
         if before in ("asking", "talking"):
-            self._drop_overtaken(NEWS[before], everybody=anew)
-        if case.phase in NEWS and anew:
+            self._drop_overtaken(PHASE_NOTIFICATIONS[before], everybody=anew)
+        if case.phase in PHASE_NOTIFICATIONS and anew:
             self._notify_parties()
 
     def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
@@ -128,7 +130,7 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
 
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):
-            text = NEWS[self.case.phase].format(court=rules.COURT, other_ways=rules.OTHER_WAYS)
+            text = PHASE_NOTIFICATIONS[self.case.phase].format(court=rules.COURT, other_ways=rules.OTHER_WAYS)
         # While consent is being sought, only the parties who have not yet agreed are notified.
         parties = self.case.parties.exclude(order__in=self.state.agreed if self.case.phase == "asking" else ())
         recipients = [audience.Recipient(direct.build_person_addressee(one.person)) for one in parties if one.person]
@@ -143,7 +145,7 @@ def _case_transaction(
 
     def lock(writer: RegisterWriter) -> _CaseTransaction:
         case = lock_row_or_404(Case, "thread", "place", thread__number=number)
-        return _CaseTransaction(writer, rules.fold(writer.list_thread_entries(case.thread)), case)
+        return _CaseTransaction(writer, rules.compute_mediation_state(writer.list_thread_entries(case.thread)), case)
 
     def authorize(held: _CaseTransaction) -> None:
         if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
@@ -157,12 +159,12 @@ def _announce_end_to_bare_names(file: _CaseTransaction) -> None:
     """Have a worker tell the parties without a record that it is over; the mediator's own task has ended."""
     if file.case.phase == "ended" and not file.is_replay:
         with translation.override("zh-hans"):
-            text = NEWS["ended"].format(other_ways=rules.OTHER_WAYS)
+            text = PHASE_NOTIFICATIONS["ended"].format(other_ways=rules.OTHER_WAYS)
         recipients = map(audience.Recipient, address_parties(file.case.parties.filter(person=None)))
         audience.notify_recipients(recipients, about=file.case.thread.number, text=text, now=file.writer.now)
 
 
-def open_case(
+def open_mediation_case(
     *,
     place: Place,
     first: Who,
@@ -175,14 +177,16 @@ def open_case(
     key: str = "",
 ) -> Case:
     """Register a dispute for mediation. `meeting` is an existing public meeting that awaits consent."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, WORKER_PERMISSION, place.path)
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return gate.get_visible_or_404(Case.objects.all(), by, "work", thread__number=earlier)
         thread = writer.open_thread(
             kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=to_local_date(now).year
         )
-        file = _CaseTransaction(writer, rules.State(), Case.objects.create(thread=thread, place=place, meeting=meeting))
+        file = _CaseTransaction(
+            writer, rules.MediationState(), Case.objects.create(thread=thread, place=place, meeting=meeting)
+        )
         file.create_party(first)
         file.create_party(second)
         file.appoint_mediator(mediator)
@@ -191,14 +195,14 @@ def open_case(
     return file.case
 
 
-def answer(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_party_consent(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a party accepts the mediator, in `private` or `public`; the answer `no` ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as file:
         file.apply_entry("party_answered", {"party": party, "answer": answer})
         _announce_end_to_bare_names(file)
 
 
-def add_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
+def add_mediation_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
     """Add a party to a case; the new party must consent too, and any drafted agreement lapses."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         if not file.is_replay:
@@ -216,7 +220,7 @@ def change_mediator(*, number: str, mediator: str, by: Viewer, now: datetime, ke
         file.record_note("mediator_changed", Note.Kind.SESSION, f"调解员由{before}换成{file.case.mediator}。")
 
 
-def sit_in_public(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
+def open_public_mediation_meeting(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Open a public meeting for a case whose parties all consent; its title names nobody."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         case = file.case
@@ -229,19 +233,21 @@ def sit_in_public(*, number: str, by: Viewer, now: datetime, key: str = "") -> N
             file.update_meeting()
 
 
-def note_session(*, number: str, on: date, text: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_mediation_session(*, number: str, on: date, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record the minutes of one mediation session."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.record_note("session_noted", Note.Kind.SESSION, text, on)
 
 
-def draft(*, number: str, text: str, perform_by: date, by: Viewer, now: datetime, key: str = "") -> None:
+def draft_mediation_agreement(
+    *, number: str, text: str, perform_by: date, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record the first or next draft of a mediation agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.record_note("agreement_drafted", Note.Kind.TERMS, text, perform_by=perform_by.isoformat())
 
 
-def sign(
+def record_agreement_signing(
     *,
     number: str,
     draft: int,
@@ -261,25 +267,27 @@ def sign(
         )
 
 
-def give_copies(*, number: str, parties: Sequence[int], by: Viewer, now: datetime, key: str = "") -> None:
+def record_agreement_delivery(*, number: str, parties: Sequence[int], by: Viewer, now: datetime, key: str = "") -> None:
     """Record the parties who have received their copy of the agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.apply_entry("copies_given", {"parties": sorted(parties)})
 
 
-def ask_court(*, number: str, parties: Sequence[int], on: date, by: Viewer, now: datetime, key: str = "") -> None:
+def record_court_application(
+    *, number: str, parties: Sequence[int], on: date, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record that the parties asked a court to confirm the agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.apply_entry("court_asked", {"parties": sorted(parties), "on": str(on)})
 
 
-def follow_up(*, number: str, kept: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_agreement_follow_up(*, number: str, kept: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record whether the agreement was performed, and close the case."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.record_note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
 
 
-def end(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> None:
+def end_mediation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a mediation without an agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.record_note("mediation_ended", Note.Kind.OUTCOME, text)

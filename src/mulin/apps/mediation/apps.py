@@ -24,10 +24,10 @@ class MediationConfig(AppConfig):
             retention,
         )
 
-        checks.register()
-        personal_data.register()
-        retention.register()
-        owed.register()
-        policies.register()
-        entry_text.register()
-        notices.register()
+        checks.register_checks()
+        personal_data.register_personal_data()
+        retention.register_retention()
+        owed.register_tasks()
+        policies.register_policies()
+        entry_text.register_entry_text()
+        notices.register_notification_rules()

@@ -11,9 +11,12 @@ from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 
 
-def _wrong(thread: Thread) -> Iterator[str]:
+def _list_case_mismatches(thread: Thread) -> Iterator[str]:
     case, lines = Case.objects.filter(thread=thread).first(), load_thread_entries(thread)
-    state, texts = rules.fold(lines), [one.payload["text"]["sealed"] for one in lines if "text" in one.payload]
+    state, texts = (
+        rules.compute_mediation_state(lines),
+        [one.payload["text"]["sealed"] for one in lines if "text" in one.payload],
+    )
     if (
         case is None
         or (case.phase, case.due_on, case.parties.count()) != (state.phase, state.due_on, len(state.parties))
@@ -22,10 +25,10 @@ def _wrong(thread: Thread) -> Iterator[str]:
         yield "调解卷宗和台账不一致"
 
 
-def _cases() -> Iterator[int | checks.Finding]:
+def _verify_mediation_cases() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="mediation"):
-        yield from checks.report_thread_differences(thread.number, _wrong(thread))
+        yield from checks.report_thread_differences(thread.number, _list_case_mismatches(thread))
 
 
-def register() -> None:
-    checks.register(checks.Check("调解", Case.objects.count, _cases))
+def register_checks() -> None:
+    checks.register(checks.Check("调解", Case.objects.count, _verify_mediation_cases))

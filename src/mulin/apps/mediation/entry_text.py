@@ -6,7 +6,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.records import entry_text
 
-TELL = {
+ENTRY_TITLES = {
     "mediation_opened": _("登记了一件纠纷"),
     "party_answered": _("一方答复了"),
     "party_added": _("加了一方当事人"),
@@ -22,5 +22,5 @@ TELL = {
 }
 
 
-def register() -> None:
-    entry_text.register(["mediation"], lambda line: (str(TELL[line.verb]), ""))
+def register_entry_text() -> None:
+    entry_text.register(["mediation"], lambda line: (str(ENTRY_TITLES[line.verb]), ""))

@@ -13,25 +13,25 @@ from mulin.apps.mediation.rules import ANSWERS
 from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.models import Place
 
-WHO = _("姓名、门牌或卡号；单位和外面的人，在名字后面写电话，没有电话的写“不在册”")
+PARTY_HELP_TEXT = _("姓名、门牌或卡号；单位和外面的人，在名字后面写电话，没有电话的写“不在册”")
 
 
-def _text(label: Any, help_text: Any = "") -> forms.CharField:
+def _build_textarea_field(label: Any, help_text: Any = "") -> forms.CharField:
     return forms.CharField(
         label=label, help_text=help_text, max_length=LONGEST, widget=forms.Textarea(attrs={"rows": 4})
     )
 
 
-def _parties(label: Any) -> forms.Field:
+def _build_parties_field(label: Any) -> forms.Field:
     return forms.TypedMultipleChoiceField(label=label, coerce=int, widget=forms.CheckboxSelectMultiple)
 
 
 class CaseForm(TokenForm):
     """A form to register a new dispute."""
 
-    first = forms.CharField(label=_("一方当事人"), max_length=120, help_text=WHO)
+    first = forms.CharField(label=_("一方当事人"), max_length=120, help_text=PARTY_HELP_TEXT)
     second = forms.CharField(label=_("另一方当事人"), max_length=120)
-    text = _text(_("主要事实和争议"), _("各方都看得到，也会印在协议书上"))
+    text = _build_textarea_field(_("主要事实和争议"), _("各方都看得到，也会印在协议书上"))
     mediator = forms.CharField(label=_("调解员"), max_length=40)
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
@@ -57,7 +57,7 @@ class StepForm(TokenForm):
             self.initial["party"] = parties[0][0]
 
 
-class AnswerForm(StepForm):
+class PartyConsentForm(StepForm):
     """A form for a party to give or withdraw consent to mediation."""
 
     party = forms.TypedChoiceField(label=_("哪一方"), coerce=int, widget=forms.RadioSelect)
@@ -69,7 +69,7 @@ class AnswerForm(StepForm):
 class PartyForm(StepForm):
     """A form to add a party to a mediation case."""
 
-    who = forms.CharField(label=_("当事人"), max_length=120, help_text=WHO)
+    who = forms.CharField(label=_("当事人"), max_length=120, help_text=PARTY_HELP_TEXT)
 
 
 class MediatorForm(StepForm):
@@ -82,21 +82,21 @@ class SessionForm(StepForm):
     """A form for the date and minutes of a mediation session."""
 
     on = DayField(label=_("日期"))
-    text = _text(_("调解经过"), _("地点、到场人员、各方意见"))
+    text = _build_textarea_field(_("调解经过"), _("地点、到场人员、各方意见"))
 
 
-class DraftForm(StepForm):
+class DraftAgreementForm(StepForm):
     """A form for an agreement's text and performance deadline."""
 
-    text = _text(_("协议内容"), _("各方的责任，谁做什么、怎么做"))
+    text = _build_textarea_field(_("协议内容"), _("各方的责任，谁做什么、怎么做"))
     perform_by = DayField(label=_("履行期限"))
 
 
-class SignForm(StepForm):
+class SignAgreementForm(StepForm):
     """A form to record the signatures and seal on the printed agreement."""
 
     draft = WholeNumberField(widget=forms.HiddenInput, min_value=1, max_value=10_000)
-    parties = _parties(_("已签字的当事人"))
+    parties = _build_parties_field(_("已签字的当事人"))
     mediator = forms.BooleanField(label=_("调解员已签名"), required=False)
     stamped = forms.BooleanField(label=_("已加盖调解委员会印章"), required=False)
     on = DayField(label=_("日期"))
@@ -105,13 +105,13 @@ class SignForm(StepForm):
 class CopiesForm(StepForm):
     """A form to record the parties who have received their copy of the agreement."""
 
-    parties = _parties(_("已领取的当事人"))
+    parties = _build_parties_field(_("已领取的当事人"))
 
 
 class CourtForm(StepForm):
     """A form to record the parties' joint application to a court to confirm the agreement."""
 
-    parties = _parties(_("申请人"))
+    parties = _build_parties_field(_("申请人"))
     on = DayField(label=_("日期"))
 
 
@@ -124,10 +124,10 @@ class FollowUpForm(StepForm):
         coerce=lambda value: value == "yes",
         widget=forms.RadioSelect,
     )
-    text = _text(_("回访情况"))
+    text = _build_textarea_field(_("回访情况"))
 
 
-class EndForm(StepForm):
+class EndMediationForm(StepForm):
     """A form for the reason why a mediation ends without an agreement."""
 
-    text = _text(_("终止原因"))
+    text = _build_textarea_field(_("终止原因"))

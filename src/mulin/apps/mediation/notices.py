@@ -37,19 +37,19 @@ def _find_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
             yield line, name
 
 
-def _list_parties(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
+def _list_party_recipients(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
     if topics.meeting and topics.meeting.procedure.startswith("mediation"):
         yield from map(audience.Recipient, address_parties(Party.objects.filter(case__meeting=topics.meeting)))
 
 
-def _find_disputes(numbers: Collection[str]) -> set[str]:
+def _filter_confidential_numbers(numbers: Collection[str]) -> set[str]:
     cases = Case.objects.filter(thread__number__in=numbers)
     sittings = Meeting.objects.filter(thread__number__in=numbers, procedure__startswith="mediation")
     return {*cases.values_list("thread__number", flat=True), *sittings.values_list("thread__number", flat=True)}
 
 
-def register() -> None:
+def register_notification_rules() -> None:
     """Add the parties to a mediation meeting's audience, and mark cases and such meetings confidential."""
-    audience.register("mediation", _list_parties)
+    audience.register("mediation", _list_party_recipients)
     bare_names.register("mediation", _find_party_names)
-    confidential.register("mediation", _find_disputes)
+    confidential.register("mediation", _filter_confidential_numbers)

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.models import Case, Party
-from mulin.apps.mediation.policies import VERB
+from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.apps.mediation.rules import UNSIGNED
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -18,7 +18,7 @@ from mulin.core.records import owed
 from mulin.core.records.models import Entry
 
 
-def _list_deserted(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
+def _list_cases_with_departed_party(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
     """Return the unsigned cases with no entry since a party died or moved away."""
     parties = Party.objects.filter(case=OuterRef(OuterRef("pk"))).values("person")
     last = Departure.objects.filter(person__in=parties).order_by("-noted_at").values("noted_at")[:1]
@@ -27,13 +27,13 @@ def _list_deserted(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
     return rows.filter(~Exists(since), gone_at__isnull=False)
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="mediation.gone",
             title=_("当事人迁出或去世，请联系其他各方"),
-            verb=VERB,
-            rows=_list_deserted,
+            verb=WORKER_PERMISSION,
+            rows=_list_cases_with_departed_party,
             day="gone_at",
             due=lambda day: day + timedelta(days=1),
             text="thread__number",
@@ -46,7 +46,7 @@ def register() -> None:
         owed.TaskType(
             name="mediation.next",
             title=_("办理纠纷调解"),
-            verb=VERB,
+            verb=WORKER_PERMISSION,
             rows=lambda viewer, _now: gate.filter_visible(Case.objects.exclude(due_on=None), viewer, "work"),
             day="due_on",
             text="thread__number",

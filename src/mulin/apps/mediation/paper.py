@@ -9,13 +9,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Note
-from mulin.apps.mediation.queries import File
+from mulin.apps.mediation.queries import CaseFile
 from mulin.core.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Block, Column, Facts, Heading, Paragraph, Record, Signing, Table
 
 
-def _sheet(file: File, title: str, blocks: list[Block], day: date, standing: str = "") -> Record:
+def _build_case_document(file: CaseFile, title: str, blocks: list[Block], day: date, standing: str = "") -> Record:
     case = file.case
     who = Facts([*((_("当事人"), file.format_party_label(one)) for one in file.parties), (_("调解员"), case.mediator)])
     return Record(
@@ -30,54 +30,61 @@ def _sheet(file: File, title: str, blocks: list[Block], day: date, standing: str
     )
 
 
-def _section(title: str, text: str) -> list[Block]:
+def _build_text_section(title: str, text: str) -> list[Block]:
     return [Heading(title), *(Paragraph(part) for part in text.splitlines() if part.strip())]
 
 
-def consent(file: File, day: date) -> list[Record]:
+def build_consent_sheet(file: CaseFile, day: date) -> list[Record]:
     """Build the consent sheet, which states the parties' rights and has a row for each to tick and sign."""
     answers = (Column(str(one), wide, "center") for one, wide in zip(rules.ANSWERS.values(), (18, 20, 23), strict=True))
     columns = [Column(_("当事人"), 13), *answers, Column(_("签名"), 17)]
     table = Table(columns, [[one.name, "", "", "", ""] for one in file.parties], row_mm=18)
     words = [Paragraph(str(rules.PROVISIONS[0].text)), Paragraph(_("请在自己那一行打一个勾，再签名。"))]
-    return [replace(_sheet(file, _("调解征询单"), [*words, table], day), size=14)]
+    return [replace(_build_case_document(file, _("调解征询单"), [*words, table], day), size=14)]
 
 
-def agreement(file: File, day: date) -> list[Record]:
+def build_agreement_copies(file: CaseFile, day: date) -> list[Record]:
     """Build the mediation agreement, with one copy for each party and one for the committee."""
     blocks = [
-        *_section(_("主要事实和争议"), file.get_latest_note(Note.Kind.DISPUTE)),
-        *_section(_("协议内容"), file.get_latest_note(Note.Kind.TERMS)),
+        *_build_text_section(_("主要事实和争议"), file.get_latest_note(Note.Kind.DISPUTE)),
+        *_build_text_section(_("协议内容"), file.get_latest_note(Note.Kind.TERMS)),
         Facts([(_("履行期限"), str(file.state.perform_by))]),
         Paragraph(f"{rules.SIGNING} {rules.COURT}"),
         Signing([*(one.name[:60] for one in file.parties), _("调解员"), _("调解委员会（印章）"), _("日期")]),
     ]
     holders = [*(one.name for one in file.parties), _("调解委员会")]
     marks = [_("第 %(n)s 稿 · %(name)s 保存") % {"n": file.state.draft, "name": name[:60]} for name in holders]
-    return [_sheet(file, _("人民调解协议书"), blocks, day, mark) for mark in marks]
+    return [_build_case_document(file, _("人民调解协议书"), blocks, day, mark) for mark in marks]
 
 
-def ending(file: File, day: date) -> list[Record]:
+def build_termination_notices(file: CaseFile, day: date) -> list[Record]:
     """Build a notice for each party that mediation has ended, naming the remaining legal remedies."""
     blocks: list[Block] = [Paragraph(str(rules.OTHER_WAYS)), Signing([_("调解员"), _("日期")])]
-    return [_sheet(file, _("终止调解告知书"), blocks, day, one.name) for one in file.parties]
+    return [_build_case_document(file, _("终止调解告知书"), blocks, day, one.name) for one in file.parties]
 
 
-def whole(file: File, day: date) -> list[Record]:
+def build_complete_case_file(file: CaseFile, day: date) -> list[Record]:
     """Build the printed case file with every step and note, to be bound with the signed papers."""
     columns = [Column(_("日期"), 2), Column(_("经过"), 4), Column(_("当事人"), 3)]
     blocks: list[Block] = [Table(columns, [[str(on), what, who] for on, what, who in file.history()])]
     for note in file.notes:
-        blocks += _section(f"{note.get_kind_display()} {note.on}", note.text.text)
+        blocks += _build_text_section(f"{note.get_kind_display()} {note.on}", note.text.text)
     return [
-        _sheet(file, _("调解卷宗"), [*blocks, Signing([_("调解员"), _("日期")])], day, file.case.get_phase_display())
+        _build_case_document(
+            file, _("调解卷宗"), [*blocks, Signing([_("调解员"), _("日期")])], day, file.case.get_phase_display()
+        )
     ]
 
 
-PAPERS = {"consent": consent, "agreement": agreement, "ending": ending, "file": whole}
+PAPERS = {
+    "consent": build_consent_sheet,
+    "agreement": build_agreement_copies,
+    "ending": build_termination_notices,
+    "file": build_complete_case_file,
+}
 
 
-def offered(file: File) -> dict[str, str]:
+def list_printable_documents(file: CaseFile) -> dict[str, str]:
     """Return the titles, by name, of the documents that the viewer can print at a case's current phase."""
     phase = file.state.phase
     papers = (

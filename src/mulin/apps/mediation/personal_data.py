@@ -20,51 +20,53 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 from mulin.core.records.sealed import redact_sealed_texts
 from mulin.core.refusals import require
 
-STAYS = _("正在办的调解和签了字的协议也是对方的凭据，要依法存档")
+RETENTION_REASON = _("正在办的调解和签了字的协议也是对方的凭据，要依法存档")
 
 
-def forget(parties: QuerySet[Party], by: Viewer, now: datetime) -> int:
+def anonymize_parties(parties: QuerySet[Party], by: Viewer, now: datetime) -> int:
     """Remove these parties' identities and erase the notes of their cases."""
     notes = Note.objects.filter(case__in=parties.values("case")).select_related("case__thread", "text")
     redact_sealed_texts([(one.case.thread, one.text) for one in notes], by=by, now=now)
     return parties.update(person=None, name=ERASED_NAME)
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     notes = Note.objects.filter(case__parties__person=person, kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])
     for one in notes.select_related("case__thread", "text"):
-        stays = "" if one.case.phase == "ended" else str(STAYS)
+        stays = "" if one.case.phase == "ended" else str(RETENTION_REASON)
         yield PersonalDataRow(one.on, one.get_kind_display(), one.text.text, one.case.thread.number, stays)
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     hers = Party.objects.filter(person=person)
     yield ErasureOutcome(hers.filter(case__phase="ended"))
-    yield ErasureOutcome(hers.exclude(case__phase="ended"), str(STAYS))
+    yield ErasureOutcome(hers.exclude(case__phase="ended"), str(RETENTION_REASON))
 
 
-def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+def _erase_party_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     hers = Party.objects.filter(person=person)
-    gone = forget(hers.filter(case__phase="ended"), by, now)
+    gone = anonymize_parties(hers.filter(case__phase="ended"), by, now)
     stay = hers.update(person=None)
-    return ErasureResult(gone, ((stay, str(STAYS)),) if stay else ())
+    return ErasureResult(gone, ((stay, str(RETENTION_REASON)),) if stay else ())
 
 
-def _settle(work: merging.MergeContext) -> None:
+def _require_not_opposing_parties(work: merging.MergeContext) -> None:
     opposed = Party.objects.filter(person=work.kept, case__parties__person=work.other).exclude(case__phase="ended")
     require(not opposed.exists(), _("这两份登记是同一件调解的两方，不能并。"))
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the app's personal data and its rule for merging person records."""
     personal_data.register(
         "mediation",
         _("调解卷宗"),
-        lines=_lines,
-        fates=_fates,
-        erase=_erase,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_party_data,
         covers=["mediation.Case", "mediation.Party", "mediation.Note"],
         rank=47,
         busy=lambda: Party.objects.exclude(person=None).values("person"),
     )
-    merging.register("mediation", merging.MergeRules(moves=("mediation.Party.person",), settle=_settle))
+    merging.register(
+        "mediation", merging.MergeRules(moves=("mediation.Party.person",), settle=_require_not_opposing_parties)
+    )

@@ -10,10 +10,10 @@ from mulin.apps.mediation.models import Case, Note, Party
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-VERB = "matter.open"
+WORKER_PERMISSION = "matter.open"
 
 
-def _worked_by(viewer: Viewer) -> QuerySet[Case]:
+def _list_workable_cases(viewer: Viewer) -> QuerySet[Case]:
     """Return the cases that the viewer may work on, excluding those with a conflict of interest.
 
     Staff logins are seldom linked to a resident, so a party's namesake is excluded too.
@@ -21,12 +21,12 @@ def _worked_by(viewer: Viewer) -> QuerySet[Case]:
     own = Q(name=viewer.name)
     if viewer.person:
         own |= Q(person__uuid=viewer.person) | Q(person__household__people__uuid=viewer.person)
-    return Case.objects.filter(viewer.build_scope_filter(VERB, "place__path")).exclude(
+    return Case.objects.filter(viewer.build_scope_filter(WORKER_PERMISSION, "place__path")).exclude(
         pk__in=Party.objects.filter(own).values("case")
     )
 
 
-class FilePolicy:
+class CaseFilePolicy:
     """The policy for a case's rows. `case` is the column pointing to the case; parties may read `shared`."""
 
     def __init__(self, case: str, shared: Q) -> None:
@@ -34,7 +34,7 @@ class FilePolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the rows of cases the viewer works on and, unless the purpose is `work`, is a party to."""
-        seen = Q((self.lookup, _worked_by(viewer)))
+        seen = Q((self.lookup, _list_workable_cases(viewer)))
         if viewer.person and purpose != "work":
             seen |= Q((self.lookup, Party.objects.filter(person__uuid=viewer.person).values("case"))) & self.shared
         return rows.filter(seen)
@@ -44,7 +44,7 @@ class FilePolicy:
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, "read" if verb == "read" else "work").exists()
 
 
-def register() -> None:
-    gate.register(Case, FilePolicy("pk", Q()))
-    gate.register(Party, FilePolicy("case", Q()))
-    gate.register(Note, FilePolicy("case", Q(kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])))
+def register_policies() -> None:
+    gate.register(Case, CaseFilePolicy("pk", Q()))
+    gate.register(Party, CaseFilePolicy("case", Q()))
+    gate.register(Note, CaseFilePolicy("case", Q(kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])))

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.mediation import rules
-from mulin.apps.mediation.entry_text import TELL
+from mulin.apps.mediation.entry_text import ENTRY_TITLES
 from mulin.apps.mediation.models import Case, Note, Party
 from mulin.core import gate
 from mulin.core.access.actions import log_access
@@ -21,12 +21,12 @@ from mulin.core.records.writing import EntryData, load_thread_entries
 
 
 @dataclass(frozen=True)
-class File:
+class CaseFile:
     """A mediation case as one viewer may read it; `working` is true for one of its workers."""
 
     case: Case
     working: bool
-    state: rules.State
+    state: rules.MediationState
     parties: list[Party]
     notes: list[Note]
     lines: list[EntryData]
@@ -53,10 +53,10 @@ class File:
             fact = line.payload
             who = [one.name for one in self.parties if one.order in fact.get("parties", [fact.get("party")])]
             day = date.fromisoformat(fact["on"]) if "on" in fact else to_local_date(line.at)
-            yield day, str(rules.ANSWERS.get(fact.get("answer", ""), TELL[line.verb])), _("、").join(who)
+            yield day, str(rules.ANSWERS.get(fact.get("answer", ""), ENTRY_TITLES[line.verb])), _("、").join(who)
 
 
-def read(number: str, by: Viewer, now: datetime) -> File:
+def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
     """Load a mediation case for a viewer; a worker's access is logged for each party."""
     rows = Case.objects.select_related("thread", "place", "meeting__thread")
     worked = gate.filter_visible(rows, by, "work").filter(thread__number=number).first()
@@ -65,10 +65,10 @@ def read(number: str, by: Viewer, now: datetime) -> File:
     subjects = [one.person.uuid for one in parties if one.person and worked]
     with log_access(subjects=subjects, field="mediation", purpose=gettext_noop("办理调解"), by=by, now=now):
         notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))
-    return File(case, worked is not None, rules.fold(lines), parties, notes, lines)
+    return CaseFile(case, worked is not None, rules.compute_mediation_state(lines), parties, notes, lines)
 
 
-def find_cases(viewer: Viewer) -> QuerySet[Case]:
+def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:
     """Return the mediation cases that the viewer may list, earliest deadline first."""
     rows = gate.filter_visible(
         Case.objects.select_related("thread", "place").prefetch_related("parties"), viewer, "list"
@@ -76,7 +76,7 @@ def find_cases(viewer: Viewer) -> QuerySet[Case]:
     return rows.order_by(F("due_on").asc(nulls_last=True), "-pk")
 
 
-def open_cases_of(viewer: Viewer) -> QuerySet[Case]:
+def list_own_open_mediations(viewer: Viewer) -> QuerySet[Case]:
     """Return the open mediation cases in which the viewer is a party."""
     rows = Case.objects.filter(parties__person__uuid=viewer.person, due_on__isnull=False)
     return gate.filter_visible(rows.select_related("thread").order_by("pk"), viewer, "list")

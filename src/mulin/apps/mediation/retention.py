@@ -9,25 +9,25 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.models import Case, Party
-from mulin.apps.mediation.personal_data import forget
+from mulin.apps.mediation.personal_data import anonymize_parties
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
 from mulin.core.records.provisions import VILLAGES_EXEMPT
 
 
-def _due(now: datetime, days: int) -> QuerySet[Case]:
+def _list_expired_cases(now: datetime, days: int) -> QuerySet[Case]:
     closed = Case.objects.filter(due_on=None, thread__changed_at__lt=retention.compute_retention_cutoff(now, days))
     # An empty mediator marks a case that has already been anonymised.
     return closed.exclude(Q(mediator="") | build_village_filter("place__path")).select_related("thread").order_by("pk")
 
 
-def _remove(rows: Sequence[Case], now: datetime) -> int:
-    forget(Party.objects.filter(case__in=rows), SYSTEM, now)
+def _anonymize_cases(rows: Sequence[Case], now: datetime) -> int:
+    anonymize_parties(Party.objects.filter(case__in=rows), SYSTEM, now)
     return Case.objects.filter(pk__in=[row.pk for row in rows]).update(mediator="")
 
 
-def register() -> None:
+def register_retention() -> None:
     source = _("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     retention.register(
         retention.RetentionCategory(
@@ -35,8 +35,8 @@ def register() -> None:
             _("调解卷宗"),
             retention.FOREVER,
             source,
-            _due,
-            _remove,
+            _list_expired_cases,
+            _anonymize_cases,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )

@@ -58,7 +58,7 @@ Fact = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
-class State:
+class MediationState:
     """The state of a mediation, computed from its entries.
 
     `draft` counts the versions of the agreement; `perform_by` is None while no draft is valid.
@@ -105,13 +105,13 @@ class State:
         return {"signed": self.signed_on, "performing": self.perform_by}.get(self.phase)
 
 
-def _day(fact: Fact, earliest: date | None, today: date) -> date:
+def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
     day, first = date.fromisoformat(fact["on"]), earliest or today - timedelta(days=366)
     require(first <= day <= today, _("日子要在 %(first)s 和今天之间。") % {"first": first})
     return day
 
 
-def _answered(state: State, fact: Fact) -> State:
+def _apply_party_answer(state: MediationState, fact: Fact) -> MediationState:
     party = {fact["party"]}
     require(party <= state.parties and fact["answer"] in ANSWERS, _("名单上没有这一位。"))
     if fact["answer"] == "no":
@@ -120,36 +120,36 @@ def _answered(state: State, fact: Fact) -> State:
     return replace(state, agreed=state.agreed | party, openly=openly)
 
 
-def _added(state: State, _fact: Fact) -> State:
+def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
     require(len(state.parties) < MOST_PARTIES, _("名单太长了，最多 %(most)s 人。") % {"most": MOST_PARTIES})
     return replace(state, parties=state.parties | {len(state.parties) + 1}, perform_by=None)
 
 
-def _session(state: State, fact: Fact) -> State:
-    return replace(state, session_on=max(_day(fact, None, state.moved_on), state.session_on or date.min))
+def _apply_session_noted(state: MediationState, fact: Fact) -> MediationState:
+    return replace(state, session_on=max(_parse_event_date(fact, None, state.moved_on), state.session_on or date.min))
 
 
-def _drafted(state: State, fact: Fact) -> State:
+def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationState:
     day = date.fromisoformat(fact["perform_by"])
     require(state.session_on, _("请先记一次调解的经过，再写协议。"))
     require(state.session_on and day >= state.session_on, _("履行的期限不能早于调解的日子。"))
     return replace(state, draft=state.draft + 1, perform_by=day)
 
 
-def _signed(state: State, fact: Fact) -> State:
+def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState:
     require(fact["draft"] == state.draft, _("协议改过了。请重新打开这一页，打印最新的一稿再签。"))
     whole = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
     require(whole, _("各方的签字、调解员的签名、调解委员会的印章，少一样协议都不生效。"))
-    return replace(state, signed_on=_day(fact, state.session_on, state.moved_on))
+    return replace(state, signed_on=_parse_event_date(fact, state.session_on, state.moved_on))
 
 
-def _copies(state: State, fact: Fact) -> State:
+def _apply_copies_given(state: MediationState, fact: Fact) -> MediationState:
     require(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单上没有这一位。"))
     return replace(state, copies=state.copies.union(fact["parties"]))
 
 
-def _court(state: State, fact: Fact) -> State:
-    day = _day(fact, state.signed_on, state.moved_on)
+def _apply_court_application(state: MediationState, fact: Fact) -> MediationState:
+    day = _parse_event_date(fact, state.signed_on, state.moved_on)
     require(
         state.court_by and day <= state.court_by and set(fact["parties"]) == state.parties,
         _("司法确认要各方共同申请，最晚 %(day)s。") % {"day": state.court_by},
@@ -157,26 +157,26 @@ def _court(state: State, fact: Fact) -> State:
     return replace(state, court_on=day)
 
 
-_STEPS: dict[str, Callable[[State, Fact], State]] = {
-    "party_answered": _answered,
-    "party_added": _added,
+_STEPS: dict[str, Callable[[MediationState, Fact], MediationState]] = {
+    "party_answered": _apply_party_answer,
+    "party_added": _apply_party_added,
     "mediator_changed": lambda state, _fact: replace(state, agreed=frozenset(), openly=frozenset(), perform_by=None),
-    "session_noted": _session,
-    "agreement_drafted": _drafted,
-    "agreement_signed": _signed,
-    "copies_given": _copies,
-    "court_asked": _court,
+    "session_noted": _apply_session_noted,
+    "agreement_drafted": _apply_agreement_drafted,
+    "agreement_signed": _apply_agreement_signed,
+    "copies_given": _apply_copies_given,
+    "court_asked": _apply_court_application,
     "agreement_followed": lambda state, fact: replace(state, outcome="kept" if fact["kept"] else "broken"),
     "mediation_ended": lambda state, _fact: replace(state, outcome="ended"),
 }
 
 
-def step(state: State, line: EntryData) -> State:
+def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationState:
     """Return a mediation's state after one more entry; raise `Refusal` if the entry is not allowed."""
     if line.verb == "redacted":
         return state
     if line.verb == "mediation_opened" and not state.parties:
-        return State(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
+        return MediationState(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
     require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
         _("现在是“%(phase)s”，不能做这一步。") % {"phase": PHASES[state.phase]},
@@ -184,6 +184,6 @@ def step(state: State, line: EntryData) -> State:
     return _STEPS[line.verb](replace(state, moved_on=to_local_date(line.at)), line.payload)
 
 
-def fold(lines: Iterable[EntryData]) -> State:
+def compute_mediation_state(lines: Iterable[EntryData]) -> MediationState:
     """Compute a mediation's state by applying all its entries in order."""
-    return reduce(step, lines, State())
+    return reduce(apply_mediation_entry, lines, MediationState())

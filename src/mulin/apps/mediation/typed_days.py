@@ -25,9 +25,9 @@ DAYS = {
 }
 
 
-def _follow(case: Case, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _on_case_date_corrected(case: Case, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     lines = writer.list_thread_entries(case.thread)
-    case.due_on = rules.fold(lines).due_on
+    case.due_on = rules.compute_mediation_state(lines).due_on
     case.save(update_fields=["due_on"])
     for fact in (line.payload for line in lines if line.verb == "session_noted"):
         case.notes.filter(text__uuid=fact["text"]["sealed"]).update(on=fact["on"])
@@ -38,7 +38,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda case, by: gate.has_permission(by, "work", case),
         list_days=lambda case: list_entry_dates(load_thread_entries(case.thread), DAYS),
-        follow=_follow,
+        follow=_on_case_date_corrected,
         note=_("申请司法确认的期限随签订日期重新计算。"),
         thread=attrgetter("thread"),
     ),

@@ -9,8 +9,8 @@ from mulin.apps.mediation.desk import record
 
 app_name = "mediation"
 urlpatterns = [
-    path("mediation/", views.cases, name="cases"),
-    path("mediation/<str:number>/", views.case, name="case"),
-    path("mediation/<str:number>/<slug:name>.pdf", views.printed, name="paper"),
-    path("desk/mediation/new/", record.create_case, name="new"),
+    path("mediation/", views.list_mediation_cases, name="cases"),
+    path("mediation/<str:number>/", views.show_mediation_case, name="case"),
+    path("mediation/<str:number>/<slug:name>.pdf", views.download_mediation_pdf, name="paper"),
+    path("desk/mediation/new/", record.create_mediation_case, name="new"),
 ]

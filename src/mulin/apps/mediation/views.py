@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.mediation import actions, forms, paper, queries, rules
-from mulin.apps.mediation.desk.listing import list_cases
-from mulin.apps.mediation.desk.record import show_case
-from mulin.apps.mediation.policies import VERB
+from mulin.apps.mediation.desk.listing import serve_staff_case_list
+from mulin.apps.mediation.desk.record import serve_staff_case_page
+from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core.exports import Disclosure
 from mulin.core.meetings.views.asked import PAGE_SIZE, submit_form_action
 from mulin.core.pages import Request, declare_page_access
@@ -23,43 +23,43 @@ from mulin.core.submit import get_form_status_code
 
 
 @declare_page_access(everybody=True)
-def cases(request: Request) -> HttpResponse:
+def list_mediation_cases(request: Request) -> HttpResponse:
     """Show the mediation rules to everybody, with the cases that the viewer may read."""
-    if request.viewer.can_somewhere(VERB):
-        return list_cases(request)
-    shown = Paginator(queries.find_cases(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
+    if request.viewer.can_somewhere(WORKER_PERMISSION):
+        return serve_staff_case_list(request)
+    shown = Paginator(queries.list_visible_cases(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "mediation/cases.html", {"page": shown, "provisions": rules.PROVISIONS})
 
 
 @declare_page_access(signed_in=True, post=True)
-def case(request: Request, number: str) -> HttpResponse:
+def show_mediation_case(request: Request, number: str) -> HttpResponse:
     """Show a mediation case; a party sees the shared part and can give or refuse consent."""
     by, now = request.viewer, timezone.now()
-    file = queries.read(number, by, now)
+    file = queries.load_case_file(number, by, now)
     if file.working:
-        return show_case(request, file)
+        return serve_staff_case_page(request, file)
     if request.method == "POST" and request.POST.get("do") != "party_answered":
         raise Http404
     hers = [(one.order, one.name) for one in file.parties if one.person and str(one.person.uuid) == by.person]
-    form = forms.AnswerForm(request.POST or None, parties=hers)
-    if submit_form_action(form, lambda data: actions.answer(number=number, by=by, now=now, **data)):
+    form = forms.PartyConsentForm(request.POST or None, parties=hers)
+    if submit_form_action(form, lambda data: actions.record_party_consent(number=number, by=by, now=now, **data)):
         messages.success(request, _("已保存。"))
         return redirect("mediation:case", number)
     context = {
         "file": file,
         "form": form if form.is_bound or file.state.phase in rules.UNSIGNED else None,
-        "papers": paper.offered(file),
+        "papers": paper.list_printable_documents(file),
         "provisions": rules.PROVISIONS,
     }
     return render(request, "mediation/case.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(signed_in=True)
-def printed(request: Request, number: str, name: str) -> HttpResponse:
+def download_mediation_pdf(request: Request, number: str, name: str) -> HttpResponse:
     """Return one of a mediation case's documents as a PDF."""
     now = timezone.now()
-    file = queries.read(number, request.viewer, now)
-    if name not in paper.offered(file):
+    file = queries.load_case_file(number, request.viewer, now)
+    if name not in paper.list_printable_documents(file):
         raise Http404
     made = paper.PAPERS[name](file, to_local_date(now))
     discloses = Disclosure(

@@ -15,10 +15,10 @@ class NearbyConfig(AppConfig):
         from mulin.apps.nearby import checks, entry_text, news, personal_data, policies  # noqa: PLC0415
         from mulin.apps.nearby.actions import map_files, siting  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        entry_text.register()
-        news.register()
-        checks.register()
-        siting.register()
-        map_files.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        entry_text.register_entry_text()
+        news.register_news()
+        checks.register_checks()
+        siting.register_siting_job()
+        map_files.register_map_job()

@@ -7,22 +7,24 @@ from collections.abc import Iterator
 
 from mulin.apps.nearby.actions.acts import KIND
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.proof import code
-from mulin.apps.nearby.queries.study import holds
-from mulin.apps.nearby.rules.facts import facts_of
+from mulin.apps.nearby.queries.proof import compute_proof_code
+from mulin.apps.nearby.queries.study import is_study_proof_valid
+from mulin.apps.nearby.rules.facts import build_facility_payload
 from mulin.apps.nearby.rules.siting import FOUND, ROOMS, SITING
 from mulin.core.places.models import Facility
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
 
-VERBS = ("place_opened", "place_changed", "place_closed")
+FACILITY_EVENTS = ("place_opened", "place_changed", "place_closed")
 
 
-def _facilities() -> Iterator[int | Finding]:
+def _verify_facilities() -> Iterator[int | Finding]:
     """Compare each manually added or edited facility with the register; imports have no entry per row."""
     told = {}
-    for payload in Entry.objects.filter(thread__kind=KIND, verb__in=VERBS).order_by("seq").values_list("payload"):
+    for payload in (
+        Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).order_by("seq").values_list("payload")
+    ):
         facts = json.loads(payload[0])
         told[facts["place"]] = facts
         yield 1
@@ -30,11 +32,11 @@ def _facilities() -> Iterator[int | Finding]:
     for name, facts in told.items():
         if name not in found:
             yield Finding(facts["name"], "台账里有这处设施，地图上却没有")
-        elif facts_of(found[name]) != facts:
+        elif build_facility_payload(found[name]) != facts:
             yield Finding(facts["name"], "设施的登记和台账不一致")
 
 
-def _studies() -> Iterator[int | Finding]:
+def _verify_studies() -> Iterator[int | Finding]:
     """Check that each study's proof has the check code in the register and still verifies."""
     told = {}
     for number, payload in Entry.objects.filter(verb__in=[f"{kind}_{FOUND}" for kind in (SITING, ROOMS)]).values_list(
@@ -44,14 +46,14 @@ def _studies() -> Iterator[int | Finding]:
     for study in Study.objects.exclude(code="").select_related("thread").iterator(chunk_size=20):
         yield 1
         said = told.pop(study.thread.number, None)
-        if said is None or said["code"] != study.code or code(bytes(study.proof)) != study.code:
+        if said is None or said["code"] != study.code or compute_proof_code(bytes(study.proof)) != study.code:
             yield Finding(study.thread.number, "选址的证明和台账里的校验码不一致")
-        elif said["proven"] and not holds(study):
+        elif said["proven"] and not is_study_proof_valid(study):
             yield Finding(study.thread.number, "选址的证明再验一遍通不过")
     yield from (Finding(number, "台账里算好了的选址不见了") for number in told)
 
 
-def register() -> None:
-    size = Entry.objects.filter(thread__kind=KIND, verb__in=VERBS).count
-    checks.register(checks.Check("生活圈", size, _facilities))
-    checks.register(checks.Check("选址", Study.objects.exclude(code="").count, _studies))
+def register_checks() -> None:
+    size = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).count
+    checks.register(checks.Check("生活圈", size, _verify_facilities))
+    checks.register(checks.Check("选址", Study.objects.exclude(code="").count, _verify_studies))

@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.acts import KIND
-from mulin.apps.nearby.models import Noticed
+from mulin.apps.nearby.models import ReportedProblem
 from mulin.apps.nearby.rules.siting import ROOMS, SITING
 from mulin.core.places.models import EditKind
 from mulin.core.places.queries import FACILITY_NAMES
@@ -18,12 +18,12 @@ from mulin.core.records.writing import EntryData
 Fact = dict[str, Any]
 
 
-def _named(kind: str, name: str) -> str:
+def _format_correction_name(kind: str, name: str) -> str:
     label = str(EditKind(kind).label)
     return _("%(what)s（%(name)s）") % {"what": label, "name": name} if name else label
 
 
-TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
+ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "place_opened": lambda fact: (
         (_("登记了一处：%(name)s") if fact.get("lat_e7", 0) is None else _("地图上多了一处：%(name)s")) % fact,
         "",
@@ -33,7 +33,7 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "places_read_in": lambda fact: (_("从名单或地图读进 %(count)s 处设施") % fact, fact["source"]),
     "place_photographed": lambda fact: (_("拍了%(name)s") % fact, ""),
     "place_reported": lambda fact: (
-        _("有人说%(name)s：%(what)s") % {"name": fact["name"], "what": Noticed(fact["what"]).label},
+        _("有人说%(name)s：%(what)s") % {"name": fact["name"], "what": ReportedProblem(fact["what"]).label},
         "",
     ),
     "report_looked_at": lambda fact: (
@@ -46,8 +46,14 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "coming_ended": lambda fact: (_("不再上门：%(does)s") % fact, ""),
     "ways_read_in": lambda fact: (_("换了一份路网，%(ways)s 条路") % fact, fact["source"]),
     "ways_taken_back": lambda fact: (_("撤销了一份路网"), fact["source"]),
-    "way_marked": lambda fact: (_("路上标了：%(what)s") % {"what": _named(fact["kind"], fact["name"])}, ""),
-    "way_unmarked": lambda fact: (_("路上去掉了：%(what)s") % {"what": _named(fact["kind"], fact["name"])}, ""),
+    "way_marked": lambda fact: (
+        _("路上标了：%(what)s") % {"what": _format_correction_name(fact["kind"], fact["name"])},
+        "",
+    ),
+    "way_unmarked": lambda fact: (
+        _("路上去掉了：%(what)s") % {"what": _format_correction_name(fact["kind"], fact["name"])},
+        "",
+    ),
     "siting_asked": lambda fact: (_("问了一件事：%(count)s 处新的放在哪里好") % fact, ""),
     "siting_found": lambda fact: (
         _("算好了放在哪里，并且证明没有更好的") if fact["proven"] else _("算好了放在哪里，还没有证明是最好的"),
@@ -64,11 +70,13 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_nearby_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about the map, a facility or a study."""
     fact = line.payload
-    return TELL[line.verb]({**fact, "name": FACILITY_NAMES.translate_name(fact["name"])} if "name" in fact else fact)
+    return ENTRY_TEXTS[line.verb](
+        {**fact, "name": FACILITY_NAMES.translate_name(fact["name"])} if "name" in fact else fact
+    )
 
 
-def register() -> None:
-    entry_text.register((KIND, SITING, ROOMS), tell)
+def register_entry_text() -> None:
+    entry_text.register((KIND, SITING, ROOMS), describe_nearby_entry)

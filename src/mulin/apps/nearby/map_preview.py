@@ -12,17 +12,17 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.queries.clipping import list_known_points, measure_extent
-from mulin.apps.nearby.rules.drawing import LETTER, Frame, Spot, names
-from mulin.apps.nearby.rules.points import write_points
+from mulin.apps.nearby.queries.clipping import list_known_points, measure_map_extent
+from mulin.apps.nearby.rules.drawing import LABEL_FONT_SIZE, Frame, Spot, place_street_labels
+from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core.places import walking
 from mulin.engines import reach
 from mulin.engines.reach.ways import metres_per_degree
 
-LABELS = 25
+MAX_LABELS = 25
 
 
-class Preview(NamedTuple):
+class MapPreview(NamedTuple):
     """A map's preview image and statistics; `outside` counts positioned items beyond the map's edge."""
 
     picture: SafeString
@@ -37,20 +37,23 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
     """Draw the place names that do not overlap an earlier one."""
     kept: list[tuple[str, int, int]] = []
     for text, (x, y) in labels:
-        free = all(abs(y - b) > 2 * LETTER or abs(x - a) > LETTER * (len(text) + len(t)) / 2 for t, a, b in kept)
-        if free and len(kept) < LABELS:
+        free = all(
+            abs(y - b) > 2 * LABEL_FONT_SIZE or abs(x - a) > LABEL_FONT_SIZE * (len(text) + len(t)) / 2
+            for t, a, b in kept
+        )
+        if free and len(kept) < MAX_LABELS:
             kept.append((text, x, y))
     texts = format_html_join("", '<text x="{1}" y="{2}">{0}</text>', kept)
     group = (
         '<g font-size="{}" text-anchor="middle" fill="{}" stroke="#fff" stroke-width="6" paint-order="stroke">{}</g>'
     )
-    return format_html(group, LETTER, map_svg.GREEN, texts)
+    return format_html(group, LABEL_FONT_SIZE, map_svg.GREEN, texts)
 
 
-def build_preview(row: MapFile) -> Preview:
+def build_map_preview(row: MapFile) -> MapPreview:
     """Draw a map file's paths, waters and names, with a dot for everything already positioned."""
     raw = walking.deserialize_walking_network(bytes(row.data))
-    west, south, east, north = measure_extent(raw)
+    west, south, east, north = measure_map_extent(raw)
     middle = (west + east) // 2, (south + north) // 2
     scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7
 
@@ -70,7 +73,7 @@ def build_preview(row: MapFile) -> Preview:
             streets.append((name, course))
     towns = [(name, project([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
     labels = [(name, frame.to_drawing_units(at)) for name, at in towns if frame.contains_point(at, 0.9)]
-    labels += [(one.text, (one.x, one.y)) for one in names(frame, streets)]
+    labels += [(one.text, (one.x, one.y)) for one in place_street_labels(frame, streets)]
     placed = project(list_known_points())
     dots = sorted({frame.to_drawing_units(at) for at in placed if frame.contains_point(at)})
     parts = [
@@ -79,11 +82,11 @@ def build_preview(row: MapFile) -> Preview:
         format_html(map_svg.STROKE, map_svg.WARM, 9, "none", "round", "".join(f"M{x} {y}h1" for x, y in dots)),
         _draw_labels(labels),
     ]
-    return Preview(
-        picture=map_svg.svg(_("地图预览：道路、河流和地名"), parts),
+    return MapPreview(
+        picture=map_svg.render_svg(_("地图预览：道路、河流和地名"), parts),
         ways=len(raw.flags),
         width_km=f"{frame.half / 500:.1f}",
-        middle=write_points([middle]),
+        middle=format_map_points([middle]),
         placed=len(placed),
         outside=sum(not frame.contains_point(at) for at in placed),
     )

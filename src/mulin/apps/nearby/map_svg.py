@@ -14,15 +14,23 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.queries.gates import Gate
-from mulin.apps.nearby.rules.drawing import LETTER, RADIUS, SIZE, Frame, Metres, marks, names
-from mulin.apps.nearby.rules.points import write_points
+from mulin.apps.nearby.queries.gates import ProposedGate
+from mulin.apps.nearby.rules.drawing import (
+    LABEL_FONT_SIZE,
+    RADIUS,
+    SIZE,
+    Frame,
+    Metres,
+    place_map_markers,
+    place_street_labels,
+)
+from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core.places.walking import WalkingMap
 from mulin.engines import reach
 
 HOUSE_M = 9  # half the side of a house that is only known as a point
 GREEN, WARM, INK, WATER = "#0f5a50", "#b3441d", "#52605c", "#bcd6d6"
-PEN = {  # colour, width, dashes, ends; what lies lower is drawn first
+LINE_STYLES = {  # colour, width, dashes, ends; what lies lower is drawn first
     "water": (WATER, 14, "none", "butt"),
     "wall": ("#b9b2a3", 3, "2 5", "butt"),
     "way": ("#d8cdb9", 16, "none", "butt"),
@@ -38,7 +46,7 @@ STROKE = (
 )
 
 
-class Course(NamedTuple):
+class MapLine(NamedTuple):
     """A path, wall or waterway within the visible map area."""
 
     pen: str
@@ -46,25 +54,28 @@ class Course(NamedTuple):
     points: list[Metres]
 
 
-def _path(points: Iterable[tuple[int, int]]) -> str:
+def _format_svg_path(points: Iterable[tuple[int, int]]) -> str:
     """Format points as SVG path data."""
     return "M" + "L".join(f"{x} {y}" for x, y in points)
 
 
-def spot_of(ground: WalkingMap, lon7: int, lat7: int) -> Metres:
+def project_to_metres(ground: WalkingMap, lon7: int, lat7: int) -> Metres:
     """Convert a longitude and latitude to the map's local metres."""
     x, y = ground.net.project(np.array([lon7]), np.array([lat7]))[0].tolist()
     return x, y
 
 
-def point_of(ground: WalkingMap, at: Metres) -> tuple[int, int]:
+def unproject_from_metres(ground: WalkingMap, at: Metres) -> tuple[int, int]:
     """Convert the map's local metres to a longitude and latitude."""
     lon7, lat7 = (int(axis) for axis in ground.net.origin)
-    (x, y), (east, north) = spot_of(ground, lon7, lat7), spot_of(ground, lon7 + 100_000, lat7 + 100_000)
+    (x, y), (east, north) = (
+        project_to_metres(ground, lon7, lat7),
+        project_to_metres(ground, lon7 + 100_000, lat7 + 100_000),
+    )
     return lon7 + round((at[0] - x) * 100_000 / (east - x)), lat7 + round((at[1] - y) * 100_000 / (north - y))
 
 
-def _pen(flags: int) -> str:
+def _choose_line_style(flags: int) -> str:
     if flags & reach.Way.WATER:
         return "water"
     if flags & reach.Way.WALL:
@@ -74,7 +85,7 @@ def _pen(flags: int) -> str:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
-def courses(ground: WalkingMap, shown: Frame) -> list[Course]:
+def list_visible_lines(ground: WalkingMap, shown: Frame) -> list[MapLine]:
     """Return the paths, walls and waters within a map frame."""
     raw, xy = ground.net.raw, ground.net.xy
     near: NDArray[np.bool_] = np.all(np.abs(xy - (shown.x, shown.y)) <= shown.half * 1.05, axis=1)
@@ -82,20 +93,20 @@ def courses(ground: WalkingMap, shown: Frame) -> list[Course]:
     found = []
     for way in np.unique(np.searchsorted(raw.start, steps, side="right") - 1).tolist():
         points = xy[raw.refs[raw.start[way] : raw.start[way + 1]]].tolist()
-        found.append(Course(_pen(int(raw.flags[way])), raw.names[int(raw.name[way])], points))
+        found.append(MapLine(_choose_line_style(int(raw.flags[way])), raw.names[int(raw.name[way])], points))
     return found
 
 
-def _ways(shown: Frame, found: Sequence[Course]) -> SafeString:
-    lines: dict[str, list[str]] = {pen: [] for pen in PEN}
+def _draw_ways(shown: Frame, found: Sequence[MapLine]) -> SafeString:
+    lines: dict[str, list[str]] = {pen: [] for pen in LINE_STYLES}
     for course in found:
         closed = course.pen == "water" and course.points[0] == course.points[-1]
-        lines[course.pen].append(_path(map(shown.to_drawing_units, course.points)) + "z" * closed)
-    drawn = ((*PEN[pen], "".join(those)) for pen, those in lines.items() if those)
+        lines[course.pen].append(_format_svg_path(map(shown.to_drawing_units, course.points)) + "z" * closed)
+    drawn = ((*LINE_STYLES[pen], "".join(those)) for pen, those in lines.items() if those)
     return format_html_join("", STROKE, drawn)
 
 
-def _houses(ground: WalkingMap, shown: Frame, own: int) -> SafeString:
+def _draw_houses(ground: WalkingMap, shown: Frame, own: int) -> SafeString:
     xy = ground.net.project(ground.doors.lon7, ground.doors.lat7)
     half = max(4, round(HOUSE_M * SIZE / (2 * shown.half)))
     near = np.flatnonzero((np.abs(xy - (shown.x, shown.y)) <= shown.half).all(axis=1))
@@ -104,29 +115,29 @@ def _houses(ground: WalkingMap, shown: Frame, own: int) -> SafeString:
     return format_html('<path fill="#c9b792" d="{}"/>', drawn)
 
 
-def _crosses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
+def _draw_crosses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
     """Draw crosses on unserved houses, so that they differ by shape even when printed in grey."""
     side = 2 * half
     drawn = "".join(f"M{x - half} {y - half}l{side} {side}m0 -{side}l-{side} {side}" for x, y in spots)
     return format_html(STROKE, WARM, max(3, half // 2), "none", "butt", drawn)
 
 
-def _area(ground: WalkingMap, shown: Frame, area: reach.Area) -> SafeString:
+def _draw_walking_area(ground: WalkingMap, shown: Frame, area: reach.Area) -> SafeString:
     shapes = [area.shape] if area.shape.geom_type == "Polygon" else list(getattr(area.shape, "geoms", []))
     drawn = []
     for shape in shapes:
         for ring in (shape.exterior, *shape.interiors):
             degrees: NDArray[np.int64] = np.rint(np.array(ring.coords)[:, :2] * 1e7).astype(np.int64)
             points = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
-            drawn.append(_path(map(shown.to_drawing_units, points)) + "z")
+            drawn.append(_format_svg_path(map(shown.to_drawing_units, points)) + "z")
     return format_html('<path fill="#dcebe4" fill-rule="evenodd" d="{}"/>', "".join(drawn))
 
 
-def _names(shown: Frame, found: Sequence[Course]) -> SafeString:
-    told = names(shown, ((one.name, one.points) for one in found if one.name))
+def _draw_street_names(shown: Frame, found: Sequence[MapLine]) -> SafeString:
+    told = place_street_labels(shown, ((one.name, one.points) for one in found if one.name))
     return format_html(
         '<g font-size="{}" text-anchor="middle" fill="{}" stroke="#fff" stroke-width="6" paint-order="stroke">{}</g>',
-        LETTER,
+        LABEL_FONT_SIZE,
         INK,
         format_html_join(
             "",
@@ -136,11 +147,11 @@ def _names(shown: Frame, found: Sequence[Course]) -> SafeString:
     )
 
 
-def _marks(
+def _draw_numbered_markers(
     shown: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[tuple[int, int]], strong: int = 99
 ) -> SafeString:
     """Draw numbered markers, each a group with its number in `data-n`; those above `strong` are hollow."""
-    found = marks(shown, places, taken)
+    found = place_map_markers(shown, places, taken)
     return format_html(
         '{}<g font-size="36" font-weight="700" text-anchor="middle">{}</g>',
         format_html_join(
@@ -160,18 +171,18 @@ def _marks(
     )
 
 
-def _home(spot: tuple[int, int]) -> SafeString:
+def _draw_home_icon(spot: tuple[int, int]) -> SafeString:
     x, y = spot
     drawn = f'<path fill="{GREEN}" stroke="#fff" stroke-width="4" d="M{{}} {{}}l-30 26h8v24h44v-24h8z"/>'
     return format_html(drawn, x, y - 28)
 
 
-def _pin(spot: tuple[int, int]) -> SafeString:
+def _draw_pin(spot: tuple[int, int]) -> SafeString:
     drawn = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{WARM}" stroke="#fff" stroke-width="5"/>'
     return format_html(drawn, *spot)
 
 
-def svg(label: str, parts: Iterable[SafeString], top: int = 0) -> SafeString:
+def render_svg(label: str, parts: Iterable[SafeString], top: int = 0) -> SafeString:
     """Wrap parts in an SVG with a white background and accessible `label`, cropping `top` above and below."""
     return format_html(
         '<svg class="sketch" xmlns="http://www.w3.org/2000/svg" role="img" aria-label="{}" '
@@ -186,41 +197,50 @@ def svg(label: str, parts: Iterable[SafeString], top: int = 0) -> SafeString:
     )
 
 
-def draw_notice(text: str) -> SafeString:
+def draw_map_placeholder(text: str) -> SafeString:
     """Draw an image that shows a sentence in place of a map."""
     drawn = '<text x="{0}" y="{0}" font-size="56" text-anchor="middle" fill="{1}">{2}</text>'
-    return svg(text, [format_html(drawn, SIZE // 2, INK, text)])
+    return render_svg(text, [format_html(drawn, SIZE // 2, INK, text)])
 
 
-def base(ground: WalkingMap, shown: Frame, *, own: int = -1, area: reach.Area | None = None) -> list[SafeString]:
+def draw_base_layers(
+    ground: WalkingMap, shown: Frame, *, own: int = -1, area: reach.Area | None = None
+) -> list[SafeString]:
     """Draw a map's background: walking area, paths, houses and street names."""
-    found = courses(ground, shown)
-    reached = [_area(ground, shown, area)] if area else []
-    return [*reached, _ways(shown, found), _houses(ground, shown, own), _names(shown, found)]
+    found = list_visible_lines(ground, shown)
+    reached = [_draw_walking_area(ground, shown, area)] if area else []
+    return [*reached, _draw_ways(shown, found), _draw_houses(ground, shown, own), _draw_street_names(shown, found)]
 
 
-def picture(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
+def draw_picker_map(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
     """Draw a section of the map with the clicked points joined in order."""
-    spots = [shown.to_drawing_units(spot_of(ground, *point)) for point in points]
-    line = [format_html(STROKE, WARM, 10, "none", "butt", _path(spots))] if spots else []
-    return svg(label, [*base(ground, shown), *line, *map(_pin, spots)])
+    spots = [shown.to_drawing_units(project_to_metres(ground, *point)) for point in points]
+    line = [format_html(STROKE, WARM, 10, "none", "butt", _format_svg_path(spots))] if spots else []
+    return render_svg(label, [*draw_base_layers(ground, shown), *line, *map(_draw_pin, spots)])
 
 
-def circle(
+def draw_building_surroundings(
     ground: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
 ) -> SafeString:
     """Draw the map around a building; `places` pairs each list number with a facility's index."""
-    home = spot_of(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
+    home = project_to_metres(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
     there = ground.places.take(np.array([at for _number, at in places], np.int64))
     spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()
     shown = Frame.at_door(home, spots)
     numbered = zip((number for number, _at in places), spots, strict=True)
     own = shown.to_drawing_units(home)
-    return svg(label, [*base(ground, shown, own=building, area=area), _home(own), _marks(shown, numbered, [own])])
+    return render_svg(
+        label,
+        [
+            *draw_base_layers(ground, shown, own=building, area=area),
+            _draw_home_icon(own),
+            _draw_numbered_markers(shown, numbered, [own]),
+        ],
+    )
 
 
-def gap(
-    ground: WalkingMap, buildings: Sequence[int], places: Sequence[int], through: Gate | None, *, label: str
+def draw_service_gap(
+    ground: WalkingMap, buildings: Sequence[int], places: Sequence[int], through: ProposedGate | None, *, label: str
 ) -> SafeString:
     """Draw the buildings that lack a service, the nearest facilities, and where a new gate would help."""
     doors = ground.doors.take(np.array(buildings, np.int64))
@@ -231,54 +251,62 @@ def gap(
     near = sorted(spots, key=lambda at: (at[0] - middle.x) ** 2 + (at[1] - middle.y) ** 2)[:2]
     shown = Frame.around_points([*homes, *near])
     half = max(7, round(HOUSE_M * SIZE / shown.half))
-    parts = [*base(ground, shown), _crosses(map(shown.to_drawing_units, homes), half)]
+    parts = [*draw_base_layers(ground, shown), _draw_crosses(map(shown.to_drawing_units, homes), half)]
     if through:
         ends = [
-            shown.to_drawing_units(spot_of(ground, int(points.lon7[at]), int(points.lat7[at])))
+            shown.to_drawing_units(project_to_metres(ground, int(points.lon7[at]), int(points.lat7[at])))
             for points, at in ((ground.doors, through.building), (ground.places, through.facility))
         ]
-        parts.append(format_html(STROKE, GREEN, 10, "14 10", "butt", _path(ends)))
+        parts.append(format_html(STROKE, GREEN, 10, "14 10", "butt", _format_svg_path(ends)))
     discs = ((x, y) for x, y in map(shown.to_drawing_units, (at for at in spots if shown.contains_point(at))))
     pin = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{GREEN}" stroke="#fff" stroke-width="5"/>'
-    return svg(label, [*parts, format_html_join("", pin, discs)])
+    return render_svg(label, [*parts, format_html_join("", pin, discs)])
 
 
-def _of_study(ground: WalkingMap, answer: Mapping[str, Any]) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
+def _compute_study_layout(
+    ground: WalkingMap, answer: Mapping[str, Any]
+) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
     """Return a study's sites and alternatives, the affected houses, and the frame that shows them."""
     homes: list[Metres] = ground.net.project(ground.doors.lon7, ground.doors.lat7).tolist()
-    new = [spot_of(ground, *site["at"]) for site in (*answer["sites"], *answer["others"])]
+    new = [project_to_metres(ground, *site["at"]) for site in (*answer["sites"], *answer["others"])]
     known = {name: [homes[ground.number[path]] for path in answer[name] if path in ground.number] for name in HOUSES}
     return new, known, Frame.around_points([*new, *known["still"], *known["gained"]])
 
 
-def corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
+def format_study_map_corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
-    shown = _of_study(ground, answer)[2]
-    return write_points([point_of(ground, shown.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))])
+    shown = _compute_study_layout(ground, answer)[2]
+    return format_map_points(
+        [unproject_from_metres(ground, shown.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
+    )
 
 
-def sites(ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str) -> SafeString:
+def draw_study_map(ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
-    new, known, shown = _of_study(ground, answer)
+    new, known, shown = _compute_study_layout(ground, answer)
     half = max(5, round(HOUSE_M * SIZE / shown.half))
     gained = map(shown.to_drawing_units, known["gained"])
     squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained)
-    parts = [*base(ground, shown), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
-    parts.append(_crosses(map(shown.to_drawing_units, known["still"]), half))
+    parts = [*draw_base_layers(ground, shown), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
+    parts.append(_draw_crosses(map(shown.to_drawing_units, known["still"]), half))
     old: list[Metres] = ground.net.project(ground.places.lon7, ground.places.lat7).tolist()
     discs = [shown.to_drawing_units(old[at]) for at in there if shown.contains_point(old[at])]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
     drawn = [*new, *known["still"], *known["gained"]]
     top = max(0, min(y for _x, y in map(shown.to_drawing_units, drawn)) - 2 * RADIUS)
-    marked = _marks(shown, enumerate(new, 1), discs, len(answer["sites"]))
-    return svg(label, [*parts, format_html_join("", pin, discs), marked], top)
+    marked = _draw_numbered_markers(shown, enumerate(new, 1), discs, len(answer["sites"]))
+    return render_svg(label, [*parts, format_html_join("", pin, discs), marked], top)
 
 
-def route(ground: WalkingMap, building: int, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
+def draw_walking_route(
+    ground: WalkingMap, building: int, points: Sequence[tuple[int, int]], *, label: str
+) -> SafeString:
     """Draw the walking route from a building to a facility."""
     degrees = np.array(points, np.int64)
     line: list[Metres] = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
     shown = Frame.around_points(line)
     spots = [shown.to_drawing_units(at) for at in line]
-    drawn = format_html(STROKE, GREEN, 12, "none", "round", _path(spots))
-    return svg(label, [*base(ground, shown, own=building), drawn, _home(spots[0]), _pin(spots[-1])])
+    drawn = format_html(STROKE, GREEN, 12, "none", "round", _format_svg_path(spots))
+    return render_svg(
+        label, [*draw_base_layers(ground, shown, own=building), drawn, _draw_home_icon(spots[0]), _draw_pin(spots[-1])]
+    )

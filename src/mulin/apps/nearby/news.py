@@ -16,17 +16,17 @@ from mulin.core.places.models import Facility, StepFree
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.records.days import to_local_date
 
-MOST = 10
+MAX_LINES = 10
 
 
-def _changes(span: NewsPeriod) -> Iterator[Story]:
+def _build_facility_changes_piece(span: NewsPeriod) -> Iterator[Story]:
     first, last = to_local_date(span.since), to_local_date(span.until)
     here = Facility.objects.filter(place_path__below=span.path)
     entered = here.filter(key="")  # of a row from a list or a map, only the day of the import is known
-    opened = list(entered.filter(starts_on__gt=first, starts_on__lte=last).order_by("starts_on", "pk")[:MOST])
+    opened = list(entered.filter(starts_on__gt=first, starts_on__lte=last).order_by("starts_on", "pk")[:MAX_LINES])
     ended = here.filter(ends_on__gt=first, ends_on__lte=last).exclude(LISTED_AS_CLOSED)
-    closed = list(ended.order_by("ends_on", "pk")[:MOST])
-    lines = [_opened(row) for row in opened]
+    closed = list(ended.order_by("ends_on", "pk")[:MAX_LINES])
+    lines = [_describe_new_facility(row) for row in opened]
     lines += [
         choose_wording(
             str(row.uuid),
@@ -44,7 +44,7 @@ def _changes(span: NewsPeriod) -> Iterator[Story]:
         )
 
 
-def _opened(row: Facility) -> str:
+def _describe_new_facility(row: Facility) -> str:
     open_ = f"开门的钟点：{opening_hours.describe_opening_hours(parse_opening_hours(row.hours))}。" if row.hours else ""
     wheels = {StepFree.YES: "轮椅进得去。", StepFree.NO: "门口有台阶，推轮椅的请先打个招呼。"}.get(
         StepFree(row.step_free), ""
@@ -53,12 +53,12 @@ def _opened(row: Facility) -> str:
     return f"{row.name}，{format_chinese_date(row.starts_on)}登记上的。{open_}{wheels}{phone}"
 
 
-def _coming(span: NewsPeriod) -> Iterator[Story]:
+def _build_home_services_piece(span: NewsPeriod) -> Iterator[Story]:
     """Yield the piece that lists the current home services, repeated in every issue."""
     today = to_local_date(span.until)
     rows = HomeService.objects.filter(Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today)
     rows = rows.filter(Q(ends_on=None) | Q(ends_on__gte=today)).order_by("-starts_on", "pk")
-    lines = [f"{row.does}：{row.name}，{row.fee or '费用请先问清'}，电话{row.phone}。" for row in rows[:MOST]]
+    lines = [f"{row.does}：{row.name}，{row.fee or '费用请先问清'}，电话{row.phone}。" for row in rows[:MAX_LINES]]
     if lines:
         yield Story(
             key="to-the-house",
@@ -70,11 +70,11 @@ def _coming(span: NewsPeriod) -> Iterator[Story]:
         )
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def list_nearby_pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper pieces about facility changes and home services."""
-    yield from _changes(span)
-    yield from _coming(span)
+    yield from _build_facility_changes_piece(span)
+    yield from _build_home_services_piece(span)
 
 
-def register() -> None:
-    news.register("nearby", pieces)
+def register_news() -> None:
+    news.register("nearby", list_nearby_pieces)

@@ -10,8 +10,8 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.models import HomeService
-from mulin.apps.nearby.queries.circle import Near
-from mulin.apps.nearby.queries.unmeasured import Offer
+from mulin.apps.nearby.queries.circle import NearestFacility
+from mulin.apps.nearby.queries.unmeasured import NeedFacilities
 from mulin.core.exports import NOBODY
 from mulin.core.language import is_english_active
 from mulin.core.pdf_response import render_pdf_response
@@ -20,7 +20,7 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.engines import typeset
 
 
-def _row(one: Near) -> list[str]:
+def _build_poster_row(one: NearestFacility) -> list[str]:
     if one.unplaced:
         return [one.need.title, _("还不知道"), one.unplaced.title]
     facility = one.facility
@@ -28,8 +28,8 @@ def _row(one: Near) -> list[str]:
     return [one.need.title, time, facility.title if facility else _("附近没有")]
 
 
-def stairwell(
-    request: HttpRequest, place: Place, found: Sequence[Near], coming: Sequence[HomeService], *, today: date
+def render_stairwell_poster(
+    request: HttpRequest, place: Place, found: Sequence[NearestFacility], coming: Sequence[HomeService], *, today: date
 ) -> HttpResponse:
     """Render a building's A4 poster of walking times for older people; a QR code leads to opening hours."""
     columns = [
@@ -39,21 +39,21 @@ def stairwell(
     ]
     counted = [one for one in found if one.need.counts]
     rows = sorted(counted, key=lambda one: one.seconds if one.facility else 10**6)
-    table = typeset.Table(columns, [_row(one) for one in rows])
-    return _print_poster(request, place, table, coming, today=today, measured=True)
+    table = typeset.Table(columns, [_build_poster_row(one) for one in rows])
+    return _render_poster_pdf(request, place, table, coming, today=today, measured=True)
 
 
-def print_offers(
-    request: HttpRequest, place: Place, offers: Sequence[Offer], coming: Sequence[HomeService], *, today: date
+def render_facility_poster(
+    request: HttpRequest, place: Place, offers: Sequence[NeedFacilities], coming: Sequence[HomeService], *, today: date
 ) -> HttpResponse:
     """Render an A4 poster for a building without walking times: one facility per need, with its hours."""
     columns = [typeset.Column(_("办什么"), 3), typeset.Column(_("在哪里"), 4), typeset.Column(_("开放时间"), 5)]
     rows = [[offer.need.title, offer.openings[0].facility.title, offer.openings[0].hours] for offer in offers]
     table = typeset.Table(columns, rows or [["—", _("社区还没有登记"), "—"]])
-    return _print_poster(request, place, table, coming, today=today, measured=False)
+    return _render_poster_pdf(request, place, table, coming, today=today, measured=False)
 
 
-def _print_poster(
+def _render_poster_pdf(
     request: HttpRequest,
     place: Place,
     table: typeset.Table,

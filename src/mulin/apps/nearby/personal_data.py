@@ -16,31 +16,31 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
-def _of(person: Person) -> QuerySet[HomeService]:
+def _list_person_home_services(person: Person) -> QuerySet[HomeService]:
     """Return the home services with a person's phone number, their only link to a person."""
     return HomeService.objects.filter(phone=person.phone) if person.phone else HomeService.objects.none()
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _of(person).order_by("pk"):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for row in _list_person_home_services(person).order_by("pk"):
         yield PersonalDataRow(row.starts_on, _("上门服务"), f"{row.name}：{row.does}", row.place_path)
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(_of(person))
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(_list_person_home_services(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001 - as every part is called
-    return ErasureResult(_of(person).delete()[0])
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001 - as every part is called
+    return ErasureResult(_list_person_home_services(person).delete()[0])
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "nearby",
         gettext_lazy("上门服务"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=["nearby.HomeService"],
         rank=52,
     )

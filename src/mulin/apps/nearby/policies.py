@@ -10,7 +10,7 @@ from mulin.apps.nearby.models import HomeService, MapFile, Report, Study
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-VERB = "map.edit"
+MAP_EDIT_PERMISSION = "map.edit"
 
 
 class StudyPolicy:
@@ -18,18 +18,18 @@ class StudyPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the studies of the viewer's places, plus the published ones unless the purpose is `desk`."""
-        asking = viewer.build_scope_filter(VERB)
+        asking = viewer.build_scope_filter(MAP_EDIT_PERMISSION)
         return rows.filter(asking if purpose == "desk" else asking | Q(thread__public=True))
 
     def may(self, viewer: Viewer, verb: str, row: Study) -> bool:
         """Allow reading as in `visible`, publishing for those who call meetings, the rest for map editors."""
         if verb == "read":
-            return row.thread.public or viewer.can(VERB, row.place_path)
-        return viewer.can("meeting.call" if verb == "show" else VERB, row.place_path)
+            return row.thread.public or viewer.can(MAP_EDIT_PERMISSION, row.place_path)
+        return viewer.can("meeting.call" if verb == "show" else MAP_EDIT_PERMISSION, row.place_path)
 
 
-def register() -> None:
-    gate.register(HomeService, gate.PublicPolicy(VERB))
-    gate.register(Report, gate.PermissionPolicy(VERB))
+def register_policies() -> None:
+    gate.register(HomeService, gate.PublicPolicy(MAP_EDIT_PERMISSION))
+    gate.register(Report, gate.PermissionPolicy(MAP_EDIT_PERMISSION))
     gate.register(MapFile, gate.PermissionPolicy("rules.set"))
     gate.register(Study, StudyPolicy())

@@ -13,21 +13,21 @@ from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 
-SAID = ("article_published", "article_corrected", "article_hung", "article_masked")
+CONTENT_HASH_EVENTS = ("article_published", "article_corrected", "article_hung", "article_masked")
 
 
-def _articles() -> Iterator[int | Finding]:
+def _verify_articles() -> Iterator[int | Finding]:
     """Compare each article's state and text with its register entries."""
     verbs: dict[int, list[str]] = defaultdict(list)
     content: dict[int, str] = {}
     rows = Entry.objects.filter(thread__kind="article").order_by("seq").values_list("thread_id", "verb", "payload")
     for thread, verb, payload in rows.iterator():
         verbs[thread].append(verb)
-        if verb in SAID:
+        if verb in CONTENT_HASH_EVENTS:
             content[thread] = json.loads(payload)["content"]
     for article in Article.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
         try:
-            state = course.fold(verbs[article.thread_id])
+            state = course.replay_article_events(verbs[article.thread_id])
         except (Refusal, KeyError):
             state = ""
         if state != article.state:
@@ -40,5 +40,5 @@ def _articles() -> Iterator[int | Finding]:
         yield 1
 
 
-def register() -> None:
-    checks.register(checks.Check("文章", Article.objects.count, _articles))
+def register_checks() -> None:
+    checks.register(checks.Check("文章", Article.objects.count, _verify_articles))

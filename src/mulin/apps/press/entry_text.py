@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
-TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "article_begun": lambda _fact: (_("在写一篇文章"), ""),
     "article_photo": lambda _fact: (_("文章加了一张照片"), ""),
     "article_sent": lambda _fact: (_("文章写好了，请别人看"), ""),
@@ -45,10 +45,10 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_press_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of an article or issue."""
-    return TELL[line.verb](line.payload)
+    return ENTRY_TEXTS[line.verb](line.payload)
 
 
-def register() -> None:
-    entry_text.register(("article", "newspaper"), tell)
+def register_entry_text() -> None:
+    entry_text.register(("article", "newspaper"), describe_press_entry)

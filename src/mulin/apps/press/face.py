@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions import signs
 from mulin.apps.press.actions.face import KIND
-from mulin.apps.press.actions.identity import VERB, facts
+from mulin.apps.press.actions.identity import PUBLISH_PERMISSION, build_logo_payload
 from mulin.apps.press.models import Identity, Sign, SignKind
-from mulin.apps.press.paper.identity import look
+from mulin.apps.press.paper.identity import build_pdf_style
 from mulin.core import gate, pdf_response
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.queries import get_community_path
@@ -29,55 +29,55 @@ class SignPolicy:
 
     def visible(self, rows: QuerySet[Sign], viewer: Viewer, purpose: str) -> QuerySet[Sign]:
         """Return all signs, or for the `desk` purpose only those the viewer manages."""
-        return rows.filter(viewer.build_scope_filter(signs.VERB)) if purpose == "desk" else rows
+        return rows.filter(viewer.build_scope_filter(signs.MAP_EDIT_PERMISSION)) if purpose == "desk" else rows
 
     def may(self, viewer: Viewer, verb: str, row: Sign) -> bool:
         """Allow anybody to read a sign, and only map editors or the system to change it."""
-        return verb == "read" or viewer.ref == SYSTEM.ref or viewer.can(signs.VERB, row.place_path)
+        return verb == "read" or viewer.ref == SYSTEM.ref or viewer.can(signs.MAP_EDIT_PERMISSION, row.place_path)
 
 
-def _named(fact: dict[str, Any]) -> dict[str, Any]:
+def _build_sign_text_params(fact: dict[str, Any]) -> dict[str, Any]:
     return {"name": fact["name"], "what": SignKind(fact["kind"]).label}
 
 
-TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "face_chosen": lambda fact: (_("选了社区的样子"), fact["name"]),
     "home_photo_set": lambda _fact: (_("换了首页的照片"), ""),
     "redacted": lambda _fact: (_("删除了首页的照片"), ""),
-    "sign_planned": lambda fact: (_("要在%(name)s立一块%(what)s") % _named(fact), ""),
-    "sign_put_up": lambda fact: (_("在%(name)s立了一块%(what)s") % _named(fact), ""),
-    "sign_renewed": lambda fact: (_("%(name)s的%(what)s换了新的") % _named(fact), ""),
-    "sign_taken_down": lambda fact: (_("拆了%(name)s的%(what)s") % _named(fact), ""),
+    "sign_planned": lambda fact: (_("要在%(name)s立一块%(what)s") % _build_sign_text_params(fact), ""),
+    "sign_put_up": lambda fact: (_("在%(name)s立了一块%(what)s") % _build_sign_text_params(fact), ""),
+    "sign_renewed": lambda fact: (_("%(name)s的%(what)s换了新的") % _build_sign_text_params(fact), ""),
+    "sign_taken_down": lambda fact: (_("拆了%(name)s的%(what)s") % _build_sign_text_params(fact), ""),
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_branding_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about a logo, home photo or sign."""
-    return TELL[line.verb](line.payload)
+    return ENTRY_TEXTS[line.verb](line.payload)
 
 
-def _faces() -> Iterator[int | Finding]:
+def _verify_logos() -> Iterator[int | Finding]:
     """Compare each community's logo with its latest register entry."""
     told = {}
     rows = Entry.objects.filter(thread__kind=KIND, verb="face_chosen").order_by("seq")
     for path, payload in rows.values_list("thread__place_path", "payload"):
         told[path] = json.loads(payload)
     for row in Identity.objects.order_by("pk"):
-        if told.get(row.place_path) != facts(row):
+        if told.get(row.place_path) != build_logo_payload(row):
             yield Finding(row.name, "社区的样子和台账不一致")
         yield 1
 
 
-def worn(path: str) -> typeset.Look | None:
+def find_community_pdf_style(path: str) -> typeset.Look | None:
     """Return the logo and colours for a community's PDFs, or None if it has chosen none."""
     row = Identity.objects.filter(place_path=get_community_path(path)).first()
-    return look(row.face) if row else None
+    return build_pdf_style(row.face) if row else None
 
 
-def register() -> None:
+def register_branding() -> None:
     """Register the PDF style, policies, entry texts and check of logos and signs."""
-    pdf_response.register_theme_provider(worn)
-    gate.register(Identity, gate.PublicPolicy(VERB))
+    pdf_response.register_theme_provider(find_community_pdf_style)
+    gate.register(Identity, gate.PublicPolicy(PUBLISH_PERMISSION))
     gate.register(Sign, SignPolicy())
-    entry_text.register((KIND,), tell)
-    checks.register(checks.Check("社区的样子", Identity.objects.count, _faces))
+    entry_text.register((KIND,), describe_branding_entry)
+    checks.register(checks.Check("社区的样子", Identity.objects.count, _verify_logos))

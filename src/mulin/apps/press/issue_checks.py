@@ -12,12 +12,12 @@ from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
 
-VERBS = ("issue_printed", "issue_photo_gone", "issue_recalled", "issue_reprinted", "issue_taken_back")
+ISSUE_FILE_EVENTS = ("issue_printed", "issue_photo_gone", "issue_recalled", "issue_reprinted", "issue_taken_back")
 
 
-def _issues() -> Iterator[int | Finding]:
+def _verify_printed_issues() -> Iterator[int | Finding]:
     said: dict[tuple[str, int], dict[str, str]] = defaultdict(dict)
-    rows = Entry.objects.filter(thread__kind=KIND, verb__in=VERBS).order_by("seq")
+    rows = Entry.objects.filter(thread__kind=KIND, verb__in=ISSUE_FILE_EVENTS).order_by("seq")
     for path, verb, payload in rows.values_list("thread__place_path", "verb", "payload"):
         fact = json.loads(payload)
         if verb == "issue_taken_back":
@@ -35,5 +35,5 @@ def _issues() -> Iterator[int | Finding]:
     yield from (Finding(f"{path} {number}", "台账里出版过的报纸不见了") for path, number in said)
 
 
-def register() -> None:
-    checks.register(checks.Check("社区报", Issue.objects.exclude(printed_at=None).count, _issues))
+def register_issue_checks() -> None:
+    checks.register(checks.Check("社区报", Issue.objects.exclude(printed_at=None).count, _verify_printed_issues))

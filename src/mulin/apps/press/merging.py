@@ -6,6 +6,6 @@ from mulin.core.people import merging
 from mulin.core.people.merging import MergeRules
 
 
-def register() -> None:
+def register_merging() -> None:
     """Register the foreign keys a merge moves; a photo that names both records keeps both names."""
     merging.register("press", MergeRules(moves=("press.Photo_shown.person", "press.Praise.person")))

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Method
-from mulin.apps.press.queries.methods import Told
+from mulin.apps.press.queries.methods import MethodFigure
 from mulin.apps.press.rules.methods import PARTS
 from mulin.core.exports import NOBODY
 from mulin.core.language import is_english_active
@@ -21,7 +21,9 @@ from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import english_day, full_day
 
 
-def sheet(request: HttpRequest, method: Method, told: Sequence[Told], *, today: date) -> HttpResponse:
+def render_method_pdf(
+    request: HttpRequest, method: Method, told: Sequence[MethodFigure], *, today: date
+) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
     card, written = method.card, english_day if is_english_active() else full_day
     blocks: list[Block] = [

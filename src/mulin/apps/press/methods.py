@@ -22,7 +22,7 @@ from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
 WRITE, KIND = "press.write", "method"
-TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "method_written": lambda _fact: (_("在写一张工作法"), ""),
     "method_copied": lambda fact: (_("学了 %(from)s 的工作法，在改成适合这里的") % fact, ""),
     "method_shown": lambda _fact: (_("把工作法给大家看了"), ""),
@@ -46,12 +46,12 @@ class MethodPolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(WRITE if verb == "read" else verb, row.place_path)
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_method_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of a working method."""
-    return TELL[line.verb](line.payload)
+    return ENTRY_TEXTS[line.verb](line.payload)
 
 
-def _cards() -> Iterator[int | Finding]:
+def _verify_methods() -> Iterator[int | Finding]:
     """Compare each working method's state and content with its register entries."""
     said: dict[int, list[tuple[str, str]]] = defaultdict(list)
     rows = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", "payload")
@@ -61,7 +61,7 @@ def _cards() -> Iterator[int | Finding]:
         state = content = ""
         try:
             for verb, digest in said[method.thread_id]:
-                state, content = rules.step(state, verb), digest or content
+                state, content = rules.compute_next_method_state(state, verb), digest or content
         except (Refusal, KeyError):
             state = ""
         if state != method.state or (state == SHOWN and content != method.digest):
@@ -69,8 +69,8 @@ def _cards() -> Iterator[int | Finding]:
         yield 1
 
 
-def register() -> None:
+def register_methods() -> None:
     """Register the policy, entry texts and check of working methods."""
     gate.register(Method, MethodPolicy())
-    entry_text.register((KIND,), tell)
-    checks.register(checks.Check("工作法", Method.objects.count, _cards))
+    entry_text.register((KIND,), describe_method_entry)
+    checks.register(checks.Check("工作法", Method.objects.count, _verify_methods))

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from mulin.apps.press.models import Article, Kind
-from mulin.apps.press.queries.articles import published
-from mulin.apps.press.rules.blocks import Block, Count, Facts, Heading, Paragraph, Picture, Points, Quote
+from mulin.apps.press.queries.articles import list_published_articles
+from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
 from mulin.core import news
 from mulin.core.news import DEEDS, NewsPeriod, Story, format_chinese_date
 from mulin.core.records.figures import find_quotable_figure
@@ -15,7 +15,7 @@ SECTIONS = {Kind.STORY: "大家写的", Kind.NOTICE: "告诉您", Kind.LETTER: "
 WEIGHTS = {Kind.STORY: 7, Kind.NOTICE: 6, Kind.LETTER: 5, Kind.PRAISE: 7}
 
 
-def texts(block: Block) -> Iterator[str]:
+def format_block_paragraphs(block: Block) -> Iterator[str]:
     """Yield an article block as newspaper paragraphs, computing a live figure now."""
     match block:
         case Paragraph(text):
@@ -28,7 +28,7 @@ def texts(block: Block) -> Iterator[str]:
             yield from items
         case Facts(rows):
             yield from (f"{name}：{value}" for name, value in rows)
-        case Count(figure, place, _since, _until):
+        case LiveFigure(figure, place, _since, _until):
             known = find_quotable_figure(figure)
             first, last = block.days
             number = known.ask(place, first, last) if known else None
@@ -39,7 +39,7 @@ def texts(block: Block) -> Iterator[str]:
             pass  # a photo stands beside the text
 
 
-def _piece(article: Article) -> Story:
+def _build_article_piece(article: Article) -> Story:
     number = article.thread.number
     pictures = [block.photo for block in article.parts if isinstance(block, Picture)]
     shown = article.photos.filter(number__in=pictures[:1]).select_related("file").first()
@@ -48,7 +48,7 @@ def _piece(article: Article) -> Story:
         section=article.section or SECTIONS.get(Kind(article.kind), DEEDS),
         title=article.title,
         deck=article.deck,
-        text=tuple(text for block in article.parts for text in texts(block) if text.strip()),
+        text=tuple(text for block in article.parts for text in format_block_paragraphs(block) if text.strip()),
         weight=WEIGHTS[Kind(article.kind)],
         place_path=article.place_path,
         number=number,
@@ -56,11 +56,11 @@ def _piece(article: Article) -> Story:
     )
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def list_article_pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper piece for up to 40 unexpired articles published in a period."""
-    rows = published(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
-    yield from (piece for piece in map(_piece, rows[:40]) if piece.text)
+    rows = list_published_articles(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
+    yield from (piece for piece in map(_build_article_piece, rows[:40]) if piece.text)
 
 
-def register() -> None:
-    news.register("press", pieces)
+def register_news() -> None:
+    news.register("press", list_article_pieces)

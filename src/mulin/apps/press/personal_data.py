@@ -9,8 +9,8 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.photos import take_back, unname
-from mulin.apps.press.actions.praising import take_down
+from mulin.apps.press.actions.photos import remove_person_name, remove_person_photos
+from mulin.apps.press.actions.praising import take_down_praise_articles
 from mulin.apps.press.models import Photo, Praise
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
@@ -18,12 +18,12 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
-def _photos(person: Person) -> QuerySet[Photo]:
+def _list_person_photos(person: Person) -> QuerySet[Photo]:
     return Photo.objects.filter(shown=person).select_related("article", "file__thread").order_by("pk")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for photo in _photos(person):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for photo in _list_person_photos(person):
         yield PersonalDataRow(photo.at, _("有您的照片"), photo.alt, photo.file.thread.number)
     for praise in Praise.objects.filter(person=person).select_related("article__thread").order_by("pk"):
         yield PersonalDataRow(
@@ -31,28 +31,28 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
         )
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(_photos(person))
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(_list_person_photos(person))
     yield ErasureOutcome(Praise.objects.filter(person=person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Remove a person's photos and name, also from published articles and printed issues."""
-    photos = list(_photos(person))
-    take_back(person, photos, by=by, now=now)
+    photos = list(_list_person_photos(person))
+    remove_person_photos(person, photos, by=by, now=now)
     praise = Praise.objects.filter(person=person)
-    take_down(praise, now=now)
-    unname(person, now=now)
+    take_down_praise_articles(praise, now=now)
+    remove_person_name(person, now=now)
     return ErasureResult(len(photos) + praise.delete()[0])
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "press",
         gettext_lazy("社区报"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=["press.Photo", "press.Praise"],
         rank=53,
     )

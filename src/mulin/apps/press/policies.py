@@ -8,7 +8,7 @@ from mulin.apps.press.models import Article, Issue, Permit, State
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 
-READ = (State.PUBLISHED, State.WITHDRAWN)
+PUBLIC_STATES = (State.PUBLISHED, State.WITHDRAWN)
 
 
 class ArticlePolicy:
@@ -18,12 +18,12 @@ class ArticlePolicy:
         """Return the viewer's own places' articles for `desk`, else published ones; `read` adds withdrawn."""
         if purpose == "desk":
             return rows.filter(viewer.build_scope_filter("press.write"))
-        return rows.filter(state__in=READ) if purpose == "read" else rows.filter(state=State.PUBLISHED)
+        return rows.filter(state__in=PUBLIC_STATES) if purpose == "read" else rows.filter(state=State.PUBLISHED)
 
     def may(self, viewer: Viewer, verb: str, row: Article) -> bool:
         """Allow anybody to read an article once published; anything else needs the permission at its place."""
         if verb == "read":
-            return row.state in READ
+            return row.state in PUBLIC_STATES
         return viewer.ref == SYSTEM.ref or viewer.can(verb, row.place_path)
 
 
@@ -45,7 +45,7 @@ class IssuePolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(verb, row.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Permit, gate.PermissionPolicy("press.publish", "place__path"))
     gate.register(Issue, IssuePolicy())
     gate.register(Article, ArticlePolicy())

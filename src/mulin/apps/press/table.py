@@ -11,7 +11,7 @@ from mulin.core.access.naming import get_public_actor_names
 from mulin.core.places.queries import get_community_title
 
 
-def article_table(rows: QuerySet[Article]) -> Iterator[tuple[object, ...]]:
+def build_article_export_rows(rows: QuerySet[Article]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per article, with writer, state and publication time."""
     yield "台账号", "标题", "是什么", "哪里", "谁写的", "到哪一步", "什么时候发布"
     found = list(rows)
@@ -21,7 +21,7 @@ def article_table(rows: QuerySet[Article]) -> Iterator[tuple[object, ...]]:
         yield *what, row.get_state_display(), row.publish_at
 
 
-def sign_table(rows: QuerySet[Sign]) -> Iterator[tuple[object, ...]]:
+def build_sign_export_rows(rows: QuerySet[Sign]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per street sign, with its text for the sign maker."""
     yield "立在哪里", "社区", "是什么", "现在", "从哪天起", "牌子上写什么"
     for row in rows:

@@ -16,8 +16,8 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.privacy import queries
-from mulin.apps.privacy.models import Controller, Kind, Sheet
-from mulin.apps.privacy.policies import VERB
+from mulin.apps.privacy.models import Controller, Sheet, SheetKind
+from mulin.apps.privacy.policies import SET_RULES_PERMISSION
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -26,16 +26,18 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 
-def name_controller(*, name: str, address: str, contact: str, recipients: str, by: Viewer, now: datetime) -> Controller:
+def set_data_controller(
+    *, name: str, address: str, contact: str, recipients: str, by: Viewer, now: datetime
+) -> Controller:
     """Record who is responsible for personal data from now on."""
-    if not by.can_somewhere(VERB):
+    if not by.can_somewhere(SET_RULES_PERMISSION):
         raise Http404
     return Controller.objects.create(
         name=name, address=address, contact=contact, recipients=recipients, set_by=by.ref, set_at=now
     )
 
 
-def fill(
+def create_compliance_sheet(
     *,
     kind: str,
     subject: str,
@@ -47,14 +49,14 @@ def fill(
     key: str = "",
 ) -> Sheet:
     """Store a filled-in compliance sheet together with a snapshot of the system's current figures."""
-    if not by.can_somewhere(VERB):
+    if not by.can_somewhere(SET_RULES_PERMISSION):
         raise Http404
     require(subject.strip() and all(answers.get(name, "").strip() for name in QUESTIONS[kind]), _("每一项都要填。"))
-    require(kind != Kind.AUDIT or year <= to_local_date(now).year, _("这一年还没有到，不能审计。"))
-    approvers = queries.staff_with({VERB}, to_local_date(now)).keys() - {by.ref}
+    require(kind != SheetKind.AUDIT or year <= to_local_date(now).year, _("这一年还没有到，不能审计。"))
+    approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
     require(not approvers or approvers - set(staff), _("能审批的人都在名单上。请留出一位，另填一份。"))
-    facts = canon.dumps(queries.facts(kind, year, staff))
+    facts = canon.dumps(queries.compute_sheet_facts(kind, year, staff))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
             return Sheet.objects.get(uuid=earlier)
@@ -72,7 +74,7 @@ def fill(
     return row
 
 
-def decide(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
+def approve_or_return_sheet(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
     """Approve or return a compliance sheet that somebody else filled in."""
     with transaction.atomic():
         row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
@@ -83,7 +85,7 @@ def decide(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) 
         row.save()
 
 
-def file(*, uuid: UUID, authority: str, on: date, by: Viewer, now: datetime) -> None:
+def record_audit_filing(*, uuid: UUID, authority: str, on: date, by: Viewer, now: datetime) -> None:
     """Record that an approved audit was submitted to an authority."""
     with transaction.atomic():
         row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)

@@ -14,6 +14,6 @@ class PrivacyConfig(AppConfig):
         """Register the app's retention rule, tasks and policy."""
         from mulin.apps.privacy import owed, policies, retention  # noqa: PLC0415
 
-        retention.register()
-        owed.register()
-        policies.register()
+        retention.register_retention()
+        owed.register_tasks()
+        policies.register_policies()

@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.privacy import actions, paper, queries, rules
-from mulin.apps.privacy.forms import ControllerForm, DecideForm, FileForm, SheetForm
-from mulin.apps.privacy.models import Kind, Sheet
-from mulin.apps.privacy.owed import audit_year, filter_awaiting_revision
-from mulin.apps.privacy.policies import VERB
+from mulin.apps.privacy.forms import AuditFilingForm, ComplianceSheetForm, ControllerForm, SheetDecisionForm
+from mulin.apps.privacy.models import Sheet, SheetKind
+from mulin.apps.privacy.owed import filter_awaiting_revision, get_due_audit_year
+from mulin.apps.privacy.policies import SET_RULES_PERMISSION
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY
@@ -46,7 +46,7 @@ from mulin.core.workbench import (
 TITLE = gettext_lazy("个人信息保护")
 STATES = {
     "waiting": (gettext_lazy("待审批"), Q(approved=None)),
-    "unfiled": (gettext_lazy("待报送"), Q(kind=Kind.AUDIT, approved=True, filed_on=None)),
+    "unfiled": (gettext_lazy("待报送"), Q(kind=SheetKind.AUDIT, approved=True, filed_on=None)),
     "approved": (gettext_lazy("已批准"), Q(approved=True)),
     "returned": (gettext_lazy("已退回"), Q(approved=False)),
 }
@@ -59,14 +59,14 @@ def _build_status_cell(row: Sheet) -> Cell:
     )
 
 
-@declare_page_access(verb=VERB, post=True)
-def overview(request: Request) -> HttpResponse:
+@declare_page_access(verb=SET_RULES_PERMISSION, post=True)
+def list_compliance_sheets(request: Request) -> HttpResponse:
     """List the compliance sheets, with the form for the data controller named in the privacy notice."""
     rows = gate.filter_visible(Sheet.objects.order_by("-pk"), request.viewer, "list")
     controller = Action(
         _("设置负责单位"),
-        lambda form: actions.name_controller(by=request.viewer, now=timezone.now(), **form.cleaned_data),
-        partial(ControllerForm, instance=queries.controller()),
+        lambda form: actions.set_data_controller(by=request.viewer, now=timezone.now(), **form.cleaned_data),
+        partial(ControllerForm, instance=queries.get_data_controller()),
         note=_("这些内容会显示在公开的隐私说明上。"),
         button=_("保存"),
         icon="building-2",
@@ -77,7 +77,7 @@ def overview(request: Request) -> HttpResponse:
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={state}") for state, (label, _rule) in STATES.items())],
         filters=[
             SearchFilter(_("涉及的工作"), ["subject"], storable=True),
-            ChoiceFilter("kind", _("类别"), Kind.choices),
+            ChoiceFilter("kind", _("类别"), SheetKind.choices),
             ChoiceFilter(
                 "state",
                 _("状态"),
@@ -98,14 +98,17 @@ def overview(request: Request) -> HttpResponse:
         ],
         actions={"controller": controller},
         default_post="controller",
-        primary=Link(_("新增影响评估"), reverse("data_protection:new", args=[Kind.IMPACT]), "plus"),
+        primary=Link(_("新增影响评估"), reverse("data_protection:new", args=[SheetKind.IMPACT]), "plus"),
         links=[
-            Link(_("新增查看审批"), reverse("data_protection:new", args=[Kind.ACCESS])),
-            Link(_("新增年度审计"), reverse("data_protection:new", args=[Kind.AUDIT])),
+            Link(_("新增查看审批"), reverse("data_protection:new", args=[SheetKind.ACCESS])),
+            Link(_("新增年度审计"), reverse("data_protection:new", args=[SheetKind.AUDIT])),
         ],
         export=Export(NOBODY),
     )
-    context = {"assessed": rows.filter(kind=Kind.IMPACT, approved=True).exists(), "provisions": rules.SHEETS}
+    context = {
+        "assessed": rows.filter(kind=SheetKind.IMPACT, approved=True).exists(),
+        "provisions": rules.SHEET_PROVISIONS,
+    }
     return serve_list(request, listing, "privacy/desk.html", context)
 
 
@@ -117,21 +120,21 @@ def _find_returned(request: Request, kind: str) -> Sheet | None:
     return rows.filter(filter_awaiting_revision(request.viewer)).last()
 
 
-@declare_page_access(verb=VERB, post=True)
-def new(request: Request, kind: str) -> HttpResponse:
+@declare_page_access(verb=SET_RULES_PERMISSION, post=True)
+def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
     """Show the form for a new compliance sheet, prefilled from the latest of its kind if that was returned."""
-    if kind not in Kind.values:
+    if kind not in SheetKind.values:
         raise Http404
     today = timezone.localdate()
-    initial: dict[str, Any] = {"year": audit_year(today) if kind == Kind.AUDIT else today.year}
+    initial: dict[str, Any] = {"year": get_due_audit_year(today) if kind == SheetKind.AUDIT else today.year}
     if returned := _find_returned(request, kind):
         initial = {"subject": returned.subject, "year": returned.year, "staff": returned.staff.split()}
         initial |= json.loads(returned.answers)
 
-    def fill(form: SheetForm) -> str:
+    def fill(form: ComplianceSheetForm) -> str:
         data = dict(form.cleaned_data)
         answers = {name: data.pop(name) for name in rules.QUESTIONS[kind]}
-        row = actions.fill(kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **data)
+        row = actions.create_compliance_sheet(kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **data)
         return reverse("data_protection:sheet", args=[row.uuid])
 
     subject = ActionSubject(
@@ -139,15 +142,15 @@ def new(request: Request, kind: str) -> HttpResponse:
         url=reverse("data_protection:desk"),
         facts="privacy/new_facts.html",
         context=lambda: {
-            "facts": queries.facts(kind, initial["year"]),
+            "facts": queries.compute_sheet_facts(kind, initial["year"]),
             "returned": returned,
-            "provisions": rules.SHEETS,
+            "provisions": rules.SHEET_PROVISIONS,
         },
     )
     action = Action(
-        Kind(kind).label,
+        SheetKind(kind).label,
         fill,
-        partial(SheetForm, kind=kind, today=today, initial=initial),
+        partial(ComplianceSheetForm, kind=kind, today=today, initial=initial),
         note=_("提交后不能修改，由另一位同事审批。表单不公开。"),
         success=_("已提交审核。"),
         button=_("提交审核"),
@@ -155,7 +158,7 @@ def new(request: Request, kind: str) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _list_history(row: Sheet) -> list[TimelineItem]:
+def _list_sheet_history(row: Sheet) -> list[TimelineItem]:
     who = get_public_actor_names([row.made_by, row.decided_by])
     items = [TimelineItem(row.made_at, pgettext("history", "提交审核"), who.get(row.made_by, ""), icon="send")]
     if row.decided_at:
@@ -166,8 +169,8 @@ def _list_history(row: Sheet) -> list[TimelineItem]:
     return items[::-1]
 
 
-@declare_page_access(verb=VERB, post=True)
-def sheet(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=SET_RULES_PERMISSION, post=True)
+def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Show one compliance sheet with its next step: approval, filing or resubmission."""
     row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"uuid": uuid, "by": request.viewer, "now": timezone.now()}
@@ -175,8 +178,8 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
     found = {
         "decide": Action(
             _("审批"),
-            lambda form: actions.decide(**how, **form.cleaned_data),
-            DecideForm,
+            lambda form: actions.approve_or_return_sheet(**how, **form.cleaned_data),
+            SheetDecisionForm,
             offered=decides,
             note=_("审批后不能更改。退回的，请写明要改什么。"),
             button=_("提交审批结果"),
@@ -185,8 +188,8 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "file": Action(
             _("登记报送"),
-            lambda form: actions.file(**how, **form.cleaned_data),
-            FileForm,
+            lambda form: actions.record_audit_filing(**how, **form.cleaned_data),
+            AuditFilingForm,
             offered=row.unfiled,
             note=_("请先打印报送，再来登记。保存后不能修改。"),
             icon="upload",
@@ -203,8 +206,8 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
             "row": row,
             "status": _build_status_cell(row),
             "decides": decides,
-            "sections": queries.sections(row),
-            "history": _list_history(row),
+            "sections": queries.build_sheet_sections(row),
+            "history": _list_sheet_history(row),
         },
         default_post="file" if row.unfiled and "approved" not in request.POST else "decide",
     )
@@ -215,10 +218,13 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, found, next_step=step, links=[printing])
 
 
-@declare_page_access(verb=VERB)
-def sheet_pdf(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=SET_RULES_PERMISSION)
+def download_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Download a compliance sheet as a PDF with lines for signatures."""
     row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "print", uuid=uuid)
-    return paper.pdf(
-        row.get_kind_display(), queries.sections(row), today=timezone.localdate(), signing=[_("填表人"), _("审批人")]
+    return paper.render_sections_pdf(
+        row.get_kind_display(),
+        queries.build_sheet_sections(row),
+        today=timezone.localdate(),
+        signing=[_("填表人"), _("审批人")],
     )

@@ -9,8 +9,8 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.privacy.models import Controller, Kind
-from mulin.apps.privacy.queries import staff_with
+from mulin.apps.privacy.models import Controller, SheetKind
+from mulin.apps.privacy.queries import list_staff_with_permission
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core.fields import DayField, TokenField, WholeNumberField
 
@@ -21,7 +21,7 @@ ControllerForm = forms.modelform_factory(
 )
 
 
-class SheetForm(forms.Form):
+class ComplianceSheetForm(forms.Form):
     """The form with the questions of one kind of compliance sheet."""
 
     subject = forms.CharField(label=_("涉及的工作"), max_length=80, help_text=_("整张表都不要写居民的名字。"))
@@ -32,14 +32,14 @@ class SheetForm(forms.Form):
         super().__init__(*args, **kwargs)
         for name, label in QUESTIONS[kind].items():
             self.fields[name] = forms.CharField(label=label, max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
-        if kind == Kind.ACCESS:
-            staff = staff_with({"people.read", "voice.read", "voice.judge"}, today)
+        if kind == SheetKind.ACCESS:
+            staff = list_staff_with_permission({"people.read", "voice.read", "voice.judge"}, today)
             self.fields["staff"] = forms.MultipleChoiceField(
                 label=_("可以查看的人"), choices=list(staff.items()), widget=forms.CheckboxSelectMultiple
             )
 
 
-class DecideForm(forms.Form):
+class SheetDecisionForm(forms.Form):
     """The form for approving or returning a compliance sheet."""
 
     approved = forms.TypedChoiceField(
@@ -51,7 +51,7 @@ class DecideForm(forms.Form):
     note = forms.CharField(label=_("审批意见"), max_length=300, required=False)
 
 
-class FileForm(forms.Form):
+class AuditFilingForm(forms.Form):
     """The form for the authority to which an audit was submitted, and the date."""
 
     authority = forms.CharField(label=_("报送部门"), max_length=80)

@@ -19,7 +19,7 @@ class Controller(models.Model):
     set_at = models.DateTimeField()
 
 
-class Kind(models.TextChoices):
+class SheetKind(models.TextChoices):
     """The kinds of compliance sheets: impact assessment, approval of access to minors' data, annual audit."""
 
     IMPACT = "impact", _("个人信息保护影响评估")
@@ -35,7 +35,7 @@ class Sheet(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid4)
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=SheetKind.choices)
     subject = models.CharField(max_length=80)
     year = models.PositiveSmallIntegerField()
     answers = models.TextField()
@@ -53,7 +53,7 @@ class Sheet(models.Model):
     @property
     def unfiled(self) -> bool:
         """Return whether the sheet is an approved audit that has yet to be submitted to an authority."""
-        return self.kind == Kind.AUDIT and bool(self.approved) and self.filed_on is None
+        return self.kind == SheetKind.AUDIT and bool(self.approved) and self.filed_on is None
 
     @property
     def standing(self) -> str:

@@ -9,9 +9,9 @@ from django.db.models import Exists, OuterRef, Q, QuerySet, Value
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.privacy.models import Kind, Sheet
-from mulin.apps.privacy.policies import VERB
-from mulin.apps.privacy.queries import minors
+from mulin.apps.privacy.models import Sheet, SheetKind
+from mulin.apps.privacy.policies import SET_RULES_PERMISSION
+from mulin.apps.privacy.queries import list_minors
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
@@ -20,20 +20,20 @@ from mulin.core.records import owed
 from mulin.core.records.days import to_local_date
 
 DECEMBER = 12
-TIME = timedelta(days=15)  # a local custom
+HANDLING_PERIOD = timedelta(days=15)  # a local custom
 
 
-def audit_year(today: date) -> int:
+def get_due_audit_year(today: date) -> int:
     """Return the year whose audit is due: the current year in December, otherwise the previous one."""
     return today.year if today.month == DECEMBER else today.year - 1
 
 
-def _audit(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
+def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Return the sub-district's row as a stand-in for the task if the annual audit is missing."""
-    year = audit_year(to_local_date(now))
-    done = Sheet.objects.filter(kind=Kind.AUDIT, year=year).exclude(approved=False)
+    year = get_due_audit_year(to_local_date(now))
+    done = Sheet.objects.filter(kind=SheetKind.AUDIT, year=year).exclude(approved=False)
     rows = Place.objects.filter(
-        Exists(minors(year).filter(added_at__year__lte=year)), ~Exists(done), kind=PlaceKind.STREET
+        Exists(list_minors(year).filter(added_at__year__lte=year)), ~Exists(done), kind=PlaceKind.STREET
     )
     return rows.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
 
@@ -47,41 +47,41 @@ def filter_awaiting_revision(viewer: Viewer) -> Q:
     kind, subject, pk = OuterRef("kind"), OuterRef("subject"), OuterRef("pk")
     known_subject = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))
     renamed = Q(~known_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
-    same = Q(subject=subject) | Q(kind=Kind.AUDIT, year=OuterRef("year"))
+    same = Q(subject=subject) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
     replaced = Exists(Sheet.objects.filter(same | renamed, kind=kind, pk__gt=pk))
     return Q(~replaced, approved=False, made_by=viewer.ref)
 
 
-def _sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
+def _list_pending_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
     # Neither its author nor anybody on its staff list may approve a sheet.
     undecided = Q(approved=None) & ~Q(made_by=viewer.ref) & ~Q(staff__contains=viewer.ref)
     returned = filter_awaiting_revision(viewer)
-    unfiled = Q(kind=Kind.AUDIT, approved=True, filed_on=None)
+    unfiled = Q(kind=SheetKind.AUDIT, approved=True, filed_on=None)
     return gate.filter_visible(Sheet.objects.filter(undecided | returned | unfiled), viewer, "list")
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="privacy.audit",
             title=_("填报年度审计"),
-            verb=VERB,
-            rows=_audit,
+            verb=SET_RULES_PERMISSION,
+            rows=_list_missing_audits,
             day="last_day",
             text="year",
             key="year",
-            url=lambda _key: reverse("data_protection:new", args=[Kind.AUDIT]),
+            url=lambda _key: reverse("data_protection:new", args=[SheetKind.AUDIT]),
         ),
         owed.TaskType(
             name="privacy.sheet",
             title=_("办理评估表单"),
-            verb=VERB,
-            rows=_sheets,
+            verb=SET_RULES_PERMISSION,
+            rows=_list_pending_sheets,
             day="made_at",
             text="subject",
             by="made_by",
             key="uuid",
             url=lambda key: reverse("data_protection:sheet", args=[UUID(key)]),
-            due=lambda day: day + TIME,
+            due=lambda day: day + HANDLING_PERIOD,
         ),
     )

@@ -8,7 +8,7 @@ from datetime import date
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
-from mulin.apps.privacy.queries import Section, controller
+from mulin.apps.privacy.queries import DocumentSection, get_data_controller
 from mulin.core.exports import NOBODY
 from mulin.core.language import is_english_active
 from mulin.core.pdf_response import render_pdf_response
@@ -17,7 +17,9 @@ from mulin.engines import typeset
 from mulin.engines.typeset import blocks
 
 
-def pdf(title: str, sections: Sequence[Section], *, today: date, signing: Sequence[str] = ()) -> HttpResponse:
+def render_sections_pdf(
+    title: str, sections: Sequence[DocumentSection], *, today: date, signing: Sequence[str] = ()
+) -> HttpResponse:
     """Render titled sections as a PDF, optionally with lines for signatures."""
     parts: list[blocks.Block] = []
     for section in sections:
@@ -29,7 +31,7 @@ def pdf(title: str, sections: Sequence[Section], *, today: date, signing: Sequen
     if signing:
         parts.append(blocks.Signing(signing))
     record = typeset.Record(
-        community=controller().name,
+        community=get_data_controller().name,
         title=title,
         blocks=parts,
         phone=choose_duty_phone(find_subdistrict()),

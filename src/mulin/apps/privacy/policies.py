@@ -8,7 +8,7 @@ from mulin.apps.privacy.models import Sheet
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-VERB = "rules.set"
+SET_RULES_PERMISSION = "rules.set"
 
 
 class SheetPolicy:
@@ -16,12 +16,12 @@ class SheetPolicy:
 
     def visible(self, rows: QuerySet[Sheet], viewer: Viewer, purpose: str) -> QuerySet[Sheet]:  # noqa: ARG002
         """Return all sheets to a viewer who may set rules anywhere, and none to anybody else."""
-        return rows if viewer.can_somewhere(VERB) else rows.none()
+        return rows if viewer.can_somewhere(SET_RULES_PERMISSION) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: Sheet) -> bool:  # noqa: ARG002
         """Allow every action on a sheet to a viewer who may set rules anywhere."""
-        return viewer.can_somewhere(VERB)
+        return viewer.can_somewhere(SET_RULES_PERMISSION)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Sheet, SheetPolicy())

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.privacy import rules
-from mulin.apps.privacy.models import Controller, Kind, Sheet
+from mulin.apps.privacy.models import Controller, Sheet, SheetKind
 from mulin.apps.privacy.purposes import PURPOSES
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
@@ -28,10 +28,10 @@ from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
 
-Facts = list[tuple[str, str]]
+LabelledValues = list[tuple[str, str]]
 
 
-class Section(NamedTuple):
+class DocumentSection(NamedTuple):
     """A section of the privacy notice or of a compliance sheet, for both page and PDF."""
 
     key: str
@@ -40,7 +40,7 @@ class Section(NamedTuple):
     facts: Sequence[tuple[str, str]] = ()
 
 
-def controller() -> Controller:
+def get_data_controller() -> Controller:
     """Return the latest data controller, or else an unsaved default naming the sub-district office."""
     if entered := Controller.objects.order_by("pk").last():
         return entered
@@ -49,13 +49,13 @@ def controller() -> Controller:
     return Controller(name=office.title if office else _("街道办事处"), contact=whole.phone if whole else "")
 
 
-def _describe_marks() -> Section:
+def _build_marks_section() -> DocumentSection:
     """Build the notice's section on the kinds of resident marks, each with purpose, ground and review period."""
     kinds = list_mark_kinds_at([""])
     own = {kind.place_path for kind in kinds if not kind.is_shipped}
     places = {place.path: place.title for place in Place.objects.filter(path__in=own)}
     said = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
-    return Section(
+    return DocumentSection(
         "marks",
         _("登记哪些特别的情况"),
         [
@@ -73,9 +73,9 @@ def _describe_marks() -> Section:
     )
 
 
-def notice(today: date) -> list[Section]:
+def build_privacy_notice(today: date) -> list[DocumentSection]:
     """Build the privacy notice: controller, readers, rights, children, purposes and retention periods."""
-    holder = controller()
+    holder = get_data_controller()
     who = [
         (_("负责的单位"), holder.name),
         (_("地址"), holder.address),
@@ -105,11 +105,11 @@ def notice(today: date) -> list[Section]:
         _("孩子受到侵害或者有危险，我们依法马上报告，不用等监护人同意。"),
     ]
     return [
-        Section("holder", _("谁保管您的资料"), facts=[fact for fact in who if fact[1]]),
-        Section("readers", _("谁看得到"), readers),
-        Section("rights", _("您的权利"), rights),
-        Section("children", _("未满 %(age)s 周岁的孩子") % {"age": CONSENT_AGE}, children),
-        Section(
+        DocumentSection("holder", _("谁保管您的资料"), facts=[fact for fact in who if fact[1]]),
+        DocumentSection("readers", _("谁看得到"), readers),
+        DocumentSection("rights", _("您的权利"), rights),
+        DocumentSection("children", _("未满 %(age)s 周岁的孩子") % {"age": CONSENT_AGE}, children),
+        DocumentSection(
             "kinds",
             _("记些什么，做什么用"),
             facts=[
@@ -117,8 +117,8 @@ def notice(today: date) -> list[Section]:
                 for part in personal_data.list_personal_data_stores()
             ],
         ),
-        _describe_marks(),
-        Section(
+        _build_marks_section(),
+        DocumentSection(
             "periods",
             _("留多久"),
             [_("从事情结束算起。档案到期，经两个人鉴定、批准才销毁；别的到期自动删除。")],
@@ -130,12 +130,12 @@ def notice(today: date) -> list[Section]:
     ]
 
 
-def minors(year: int) -> QuerySet[Person]:
+def list_minors(year: int) -> QuerySet[Person]:
     """Return the residents who were under 18 at some time in a year."""
-    return Person.objects.filter(birth_year__range=(year - rules.ADULT, year))
+    return Person.objects.filter(birth_year__range=(year - rules.ADULT_AGE, year))
 
 
-def staff_with(verbs: set[str], today: date) -> dict[str, str]:
+def list_staff_with_permission(verbs: set[str], today: date) -> dict[str, str]:
     """Return the names, by reference, of the active staff whose role has one of these permissions."""
     roles = [code for code, role in ROLES.items() if verbs & set(role.verbs)]
     grants = (
@@ -144,12 +144,16 @@ def staff_with(verbs: set[str], today: date) -> dict[str, str]:
     return {f"login:{uuid}": name for uuid, name in grants.values_list("login__uuid", "login__display_name")}
 
 
-def _audit(year: int) -> Facts:
-    young = minors(year)
+def _compute_audit_facts(year: int) -> LabelledValues:
+    young = list_minors(year)
     looks = Look.objects.filter(subject__in=young.values("uuid"), at__year=year)
     # An access counts as approved only if a sheet naming the viewer had been approved by then.
     approvals = Sheet.objects.filter(
-        kind=Kind.ACCESS, year=year, approved=True, decided_at__lte=OuterRef("at"), staff__contains=OuterRef("viewer")
+        kind=SheetKind.ACCESS,
+        year=year,
+        approved=True,
+        decided_at__lte=OuterRef("at"),
+        staff__contains=OuterRef("viewer"),
     )
     unapproved = set(looks.filter(~Exists(approvals)).values_list("viewer", flat=True))
     who = get_actor_names_for_subject(unapproved)
@@ -164,23 +168,23 @@ def _audit(year: int) -> Facts:
     ]
 
 
-def facts(kind: str, year: int, staff: Sequence[str] = ()) -> Facts:
+def compute_sheet_facts(kind: str, year: int, staff: Sequence[str] = ()) -> LabelledValues:
     """Return the system's figures for a compliance sheet, labelled with untranslated message ids."""
-    if kind == Kind.AUDIT:
-        return _audit(year)
-    if kind == Kind.ACCESS:
+    if kind == SheetKind.AUDIT:
+        return _compute_audit_facts(year)
+    if kind == SheetKind.ACCESS:
         who = get_public_actor_names(staff)
         return [(gettext_noop("可以查看的人"), "、".join(who.get(ref, ref) for ref in staff))] if staff else []
     agreed = Consent.objects.filter(withdrawn_at=None).values("person").distinct()
     return [
         (gettext_noop("登记的居民"), str(Person.objects.count())),
-        (gettext_noop("登记的未成年人"), str(minors(year).count())),
+        (gettext_noop("登记的未成年人"), str(list_minors(year).count())),
         (gettext_noop("同意登记帮扶情况的人"), str(agreed.filter(purpose=Purpose.CARE).count())),
         (gettext_noop("同意公开照片的人"), str(agreed.filter(purpose=Purpose.PHOTO).count())),
     ]
 
 
-def sections(row: Sheet) -> list[Section]:
+def build_sheet_sections(row: Sheet) -> list[DocumentSection]:
     """Build the sections of a compliance sheet for display and printing."""
     who, answers = get_public_actor_names([row.made_by, row.decided_by]), json.loads(row.answers)
     about = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]
@@ -189,5 +193,9 @@ def sections(row: Sheet) -> list[Section]:
         steps.append((_("审批人"), f"{who.get(row.decided_by, '')} {to_local_date(row.decided_at)} {row.note}"))
     if row.filed_on:
         steps.append((_("报送给哪个部门"), f"{row.filed_with} {row.filed_on}"))
-    asked = [Section(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()]
-    return [Section("about", row.subject, facts=about), *asked, Section("steps", row.standing, facts=steps)]
+    asked = [DocumentSection(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()]
+    return [
+        DocumentSection("about", row.subject, facts=about),
+        *asked,
+        DocumentSection("steps", row.standing, facts=steps),
+    ]

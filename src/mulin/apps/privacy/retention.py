@@ -13,11 +13,11 @@ from mulin.core.records import retention
 THREE_YEARS = 1096
 
 
-def _due(now: datetime, days: int) -> QuerySet[Sheet]:
+def _list_expired_sheets(now: datetime, days: int) -> QuerySet[Sheet]:
     return Sheet.objects.filter(decided_at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def register() -> None:
+def register_retention() -> None:
     law = _("个人信息保护法第五十六条，至少三年")
     retention.register(
         retention.RetentionCategory(
@@ -25,7 +25,7 @@ def register() -> None:
             _("评估、审批和审计表"),
             THREE_YEARS,
             law,
-            _due,
+            _list_expired_sheets,
             retention.delete_rows,
             floor=THREE_YEARS,
             floor_source=law,

@@ -19,7 +19,7 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _follow(row: Sheet, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_date_correction(row: Sheet, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     approved = to_local_date(row.decided_at or writer.now)
     require(row.filed_on and approved <= row.filed_on, _("报送的日子要在批准那天和今天之间。"))
     row.save(update_fields=["filed_on"])
@@ -30,6 +30,6 @@ register(
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, "read", row),
         list_days=lambda row: list_column_dates(row, filed_on=_("报送日期")),
-        follow=_follow,
+        follow=_apply_date_correction,
     ),
 )

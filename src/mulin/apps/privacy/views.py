@@ -12,15 +12,17 @@ from mulin.core.pages import Request, declare_page_access
 
 
 @declare_page_access(everybody=True)
-def notice(request: Request) -> HttpResponse:
+def show_privacy_notice(request: Request) -> HttpResponse:
     """Show the whole privacy notice on one page."""
     return render(
-        request, "privacy/notice.html", {"sections": queries.notice(timezone.localdate()), "provisions": rules.NOTICE}
+        request,
+        "privacy/notice.html",
+        {"sections": queries.build_privacy_notice(timezone.localdate()), "provisions": rules.NOTICE_PROVISIONS},
     )
 
 
 @declare_page_access(everybody=True)
-def notice_pdf(_request: Request) -> HttpResponse:
+def download_privacy_notice(_request: Request) -> HttpResponse:
     """Download the privacy notice as a PDF for the counter and the notice board."""
     today = timezone.localdate()
-    return paper.pdf(_("隐私说明"), queries.notice(today), today=today)
+    return paper.render_sections_pdf(_("隐私说明"), queries.build_privacy_notice(today), today=today)

@@ -13,8 +13,8 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.reporting.models import Kind, Report
-from mulin.apps.reporting.policies import WORK
+from mulin.apps.reporting.models import Report, ReportKind
+from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -27,11 +27,13 @@ from mulin.core.records.sealed import store_sealed_text
 from mulin.core.refusals import require
 
 
-def note(*, kind: str, place: Place, text: str, by: Viewer, now: datetime, name: str = "", key: str = "") -> Report:
+def create_mandatory_report(
+    *, kind: str, place: Place, text: str, by: Viewer, now: datetime, name: str = "", key: str = ""
+) -> Report:
     """Record a case that must be reported, linked to a resident if only one in the community has the name."""
     if not by.ref:
         raise Http404
-    require(kind in Kind.values and text.strip(), _("请选是哪一种情况，并写下看到了什么。"))
+    require(kind in ReportKind.values and text.strip(), _("请选是哪一种情况，并写下看到了什么。"))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key and f"report:{key}", now=now)) is not None:
             return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier)
@@ -52,23 +54,23 @@ def note(*, kind: str, place: Place, text: str, by: Viewer, now: datetime, name:
     return row
 
 
-def _take(uuid: UUID, verb: str, by: Viewer) -> Report:
+def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
     row = lock_row_or_404(Report, "place", uuid=uuid)
     gate.require_permission(by, verb, row)
     require(row.closed_at is None, _("这一条已经有人记过结果了。"))
     return row
 
 
-def _close(row: Report, text: str, by: Viewer, now: datetime) -> None:
+def _close_report(row: Report, text: str, by: Viewer, now: datetime) -> None:
     require(text.strip(), _("请写明是谁接的报告，或者为什么不用报告。"))
     row.outcome, row.closed_by, row.closed_at = store_sealed_text(text.strip())[0], by.ref, now
     row.save()
 
 
-def reported(*, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer, now: datetime) -> None:
+def record_report_made(*, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer, now: datetime) -> None:
     """Record which authority was told of a case and when; it must be one that the law names for this kind."""
     with transaction.atomic():
-        row = _take(uuid, "read", by)
+        row = _lock_open_report(uuid, "read", by)
         allowed = AUTHORITIES[row.kind]
         require(
             authority in allowed,
@@ -77,12 +79,12 @@ def reported(*, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer,
         require(at <= now, _("报告的时间还没有到。请先报告，再来记。"))
         require(at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
         row.authority, row.reported_at = authority, at
-        _close(row, text, by, now)
+        _close_report(row, text, by, now)
 
 
-def dismiss(*, uuid: UUID, text: str, by: Viewer, now: datetime) -> None:
+def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime) -> None:
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
-        row = _take(uuid, WORK, by)
+        row = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
         require(row.noted_by != by.ref, _("这一条是您记的，要另一位同事核实以后才能撤销。"))
-        _close(row, text, by, now)
+        _close_report(row, text, by, now)

@@ -14,7 +14,7 @@ class ReportingConfig(AppConfig):
         """Register the app's personal data, retention rule, task and policy."""
         from mulin.apps.reporting import owed, personal_data, policies, retention  # noqa: PLC0415
 
-        personal_data.register()
-        retention.register()
-        owed.register()
-        policies.register()
+        personal_data.register_personal_data()
+        retention.register_retention()
+        owed.register_tasks()
+        policies.register_policies()

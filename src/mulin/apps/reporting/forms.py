@@ -8,16 +8,16 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.reporting.models import Kind
+from mulin.apps.reporting.models import ReportKind
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core.fields import MomentField, TokenField
 from mulin.core.places.queries import list_communities
 
 
-class NoteForm(forms.Form):
+class MandatoryReportForm(forms.Form):
     """The form for recording a case that must be reported: its kind, place, person and what was seen."""
 
-    kind = forms.ChoiceField(label=_("情况类别"), choices=Kind.choices, widget=forms.RadioSelect)
+    kind = forms.ChoiceField(label=_("情况类别"), choices=ReportKind.choices, widget=forms.RadioSelect)
     place = forms.ModelChoiceField(label=_("哪个社区或村"), queryset=list_communities(), to_field_name="path")
     name = forms.CharField(label=_("需要保护或救助的人叫什么"), max_length=120, required=False)
     text = forms.CharField(
@@ -26,7 +26,7 @@ class NoteForm(forms.Form):
     key = TokenField(max_length=60, required=False)
 
 
-class ReportedForm(forms.Form):
+class ReportMadeForm(forms.Form):
     """The form for recording which authority was told of a case, and when."""
 
     authority = forms.ChoiceField(label=_("接报部门"), widget=forms.RadioSelect)
@@ -38,7 +38,7 @@ class ReportedForm(forms.Form):
         self.fields["authority"].choices = [(one.value, one.label) for one in AUTHORITIES[kind]]  # type: ignore[attr-defined]
 
 
-class DismissForm(forms.Form):
+class DismissReportForm(forms.Form):
     """The form for the reason why a recorded case needs no report."""
 
     text = forms.CharField(label=_("核实情况"), max_length=300, help_text=_("只是拿不准的，也要报告。"))

@@ -7,8 +7,8 @@ from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.reporting.models import Kind, Report
-from mulin.apps.reporting.policies import WORK
+from mulin.apps.reporting.models import Report, ReportKind
+from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -36,23 +36,23 @@ STATES = {
 }
 
 
-def find_reports(viewer: Viewer) -> QuerySet[Report]:
+def list_visible_reports(viewer: Viewer) -> QuerySet[Report]:
     """Return the mandatory reports that the viewer may list, open ones first."""
     rows = gate.filter_visible(Report.objects.select_related("place"), viewer, "list")
     return rows.order_by(F("closed_at").desc(nulls_first=True), "pk")
 
 
-def build_status_cell(row: Report) -> Cell:
+def build_report_status_cell(row: Report) -> Cell:
     """Build the table cell that shows a mandatory report as open, reported or dismissed."""
     if not row.closed_at:
         return Cell(STATES["open"][0], style="tag tag--urgent")
     return Cell(STATES["reported"][0], style="state state--done") if row.authority else Cell(STATES["dismissed"][0])
 
 
-@declare_page_access(verb=WORK)
-def list_reports(request: Request) -> HttpResponse:
+@declare_page_access(verb=CARE_WORK_PERMISSION)
+def list_mandatory_reports(request: Request) -> HttpResponse:
     """List the mandatory reports of the viewer's communities."""
-    rows = find_reports(request.viewer)
+    rows = list_visible_reports(request.viewer)
     counts = {"open": rows.filter(closed_at=None).count()}
     listing = Listing(
         title=TITLE,
@@ -68,8 +68,8 @@ def list_reports(request: Request) -> HttpResponse:
                 [(state, one[0]) for state, one in STATES.items()],
                 apply=build_any_choice_filter(lambda state: STATES[state][1]),
             ),
-            ChoiceFilter("kind", _("类别"), Kind.choices),
-            *build_exact_place_filters(request.viewer, WORK, "place__path"),
+            ChoiceFilter("kind", _("类别"), ReportKind.choices),
+            *build_exact_place_filters(request.viewer, CARE_WORK_PERMISSION, "place__path"),
             DateFilter(_("登记日期"), "noted_at__date"),
         ],
         columns=[
@@ -78,7 +78,7 @@ def list_reports(request: Request) -> HttpResponse:
                 lambda row: Cell(row.get_kind_display(), href=reverse("reporting:report", args=[row.uuid])),
                 sort="kind",
             ),
-            Column(_("状态"), build_status_cell),
+            Column(_("状态"), build_report_status_cell),
             Column(_("社区"), lambda row: row.place.title, sort="place__path"),
             Column(_("登记时间"), "noted_at", sort="noted_at"),
             Column(_("接报部门"), lambda row: row.get_authority_display()),

@@ -8,7 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 
-class Kind(models.TextChoices):
+class ReportKind(models.TextChoices):
     """The kinds of cases that must be reported: child at risk, domestic violence and hardship."""
 
     CHILD = "child", _("孩子受到侵害或者有危险")
@@ -33,7 +33,7 @@ class Report(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid4)
-    kind = models.CharField(max_length=10, choices=Kind.choices)
+    kind = models.CharField(max_length=10, choices=ReportKind.choices)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")

@@ -10,23 +10,23 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reporting.models import Report
-from mulin.apps.reporting.policies import WORK
+from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 
 
-def _open(viewer: Viewer, _now: datetime) -> QuerySet[Report]:
+def _list_open_reports(viewer: Viewer, _now: datetime) -> QuerySet[Report]:
     return gate.filter_visible(Report.objects.filter(closed_at=None), viewer, "list")
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="reporting.report",
             title=_("立即报告并登记"),
-            verb=WORK,
-            rows=_open,
+            verb=CARE_WORK_PERMISSION,
+            rows=_list_open_reports,
             day="noted_at",
             text="place__name",
             key="uuid",

@@ -19,26 +19,32 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 TITLE = gettext_lazy("依法留存的工作记录")
-STAYS = gettext_lazy("是履行法定义务的凭据，保存期满以前不能删")
+RETENTION_REASON = gettext_lazy("是履行法定义务的凭据，保存期满以前不能删")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     if Report.objects.filter(person=person).exists():
-        yield PersonalDataRow(None, str(TITLE), _("内容保密"), "", str(STAYS))
+        yield PersonalDataRow(None, str(TITLE), _("内容保密"), "", str(RETENTION_REASON))
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Report.objects.filter(person=person), str(STAYS))
+def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Report.objects.filter(person=person), str(RETENTION_REASON))
 
 
-def _forget(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
+def _unlink_reports_from_person(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     count = Report.objects.filter(person=person).update(person=None)
-    return ErasureResult(0, ((count, str(STAYS)),) if count else ())
+    return ErasureResult(0, ((count, str(RETENTION_REASON)),) if count else ())
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the export, erasure and merging of mandatory reports."""
     personal_data.register(
-        "statutory", TITLE, lines=_lines, fates=_fates, erase=_forget, covers=["reporting.Report"], rank=27
+        "statutory",
+        TITLE,
+        lines=_list_personal_data_rows,
+        fates=_plan_erasure,
+        erase=_unlink_reports_from_person,
+        covers=["reporting.Report"],
+        rank=27,
     )
     merging.register("reporting", merging.MergeRules(moves=("reporting.Report.person",)))

@@ -12,10 +12,10 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 
-WORK = "care.work"
+CARE_WORK_PERMISSION = "care.work"
 
 
-def _noted_by(viewer: Viewer) -> Q:
+def _build_own_reports_filter(viewer: Viewer) -> Q:
     """Build the filter for the reports that the viewer recorded.
 
     Reports recorded at work are left out once the viewer has left that place or her last role.
@@ -43,12 +43,12 @@ class ReportPolicy:
 
     def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:  # noqa: ARG002
         """Return the reports that the viewer wrote or works on, except others' reports on her own household."""
-        work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(WORK, "path")))
+        work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(CARE_WORK_PERMISSION, "path")))
         if viewer.person:
             work &= ~Q(
                 person__in=Person.objects.filter(Q(uuid=viewer.person) | Q(household__people__uuid=viewer.person))
             )
-        return rows.filter(work | _noted_by(viewer))
+        return rows.filter(work | _build_own_reports_filter(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Report) -> bool:
         """Allow reading a visible report; anything else also needs the permission at the report's place."""
@@ -56,5 +56,5 @@ class ReportPolicy:
         return allowed and self.visible(Report.objects.filter(pk=row.pk), viewer, "read").exists()
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Report, ReportPolicy())

@@ -15,7 +15,7 @@ from mulin.core.records.sealed import erase_sealed_text
 THIRTY_YEARS = 10_958
 
 
-def _due(now: datetime, days: int) -> QuerySet[Report]:
+def _list_expired_reports(now: datetime, days: int) -> QuerySet[Report]:
     return (
         Report.objects.filter(closed_at__lt=retention.compute_retention_cutoff(now, days))
         .select_related("words", "outcome")
@@ -23,17 +23,23 @@ def _due(now: datetime, days: int) -> QuerySet[Report]:
     )
 
 
-def _remove(rows: Sequence[Report], now: datetime) -> int:
+def _shred_and_delete_reports(rows: Sequence[Report], now: datetime) -> int:
     for row in rows:
         for text in filter(None, (row.words, row.outcome)):
             erase_sealed_text(text, now=now)
     return retention.delete_rows(rows, now)
 
 
-def register() -> None:
+def register_retention() -> None:
     source = _("比照救助材料留三十年，年限是本地定的")
     retention.register(
         retention.RetentionCategory(
-            "reporting.reports", _("强制报告"), THIRTY_YEARS, source, _due, _remove, archive=True
+            "reporting.reports",
+            _("强制报告"),
+            THIRTY_YEARS,
+            source,
+            _list_expired_reports,
+            _shred_and_delete_reports,
+            archive=True,
         )
     )

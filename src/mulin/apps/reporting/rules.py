@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.reporting.models import Authority, Kind
+from mulin.apps.reporting.models import Authority, ReportKind
 from mulin.core import laws
 from mulin.core.laws import Provision
 
 AUTHORITIES: dict[str, tuple[Authority, ...]] = {
-    Kind.CHILD: (Authority.POLICE, Authority.CIVIL, Authority.EDUCATION),
-    Kind.VIOLENCE: (Authority.POLICE,),
-    Kind.HARDSHIP: (Authority.STREET,),
+    ReportKind.CHILD: (Authority.POLICE, Authority.CIVIL, Authority.EDUCATION),
+    ReportKind.VIOLENCE: (Authority.POLICE,),
+    ReportKind.HARDSHIP: (Authority.STREET,),
 }
 PROVISIONS = (
     Provision(_("未成年人受到侵害、疑似受到侵害或者面临危险，立即向公安、民政、教育等部门报告。"), laws.MINORS, (11,)),

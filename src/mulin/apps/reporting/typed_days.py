@@ -18,7 +18,7 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _follow(row: Report, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+def _apply_date_correction(row: Report, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     require(row.reported_at and row.reported_at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
     row.save(update_fields=["reported_at"])
 
@@ -28,6 +28,6 @@ register(
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, "read", row),
         list_days=lambda row: list_column_dates(row, reported_at=_("报告时间")),
-        follow=_follow,
+        follow=_apply_date_correction,
     ),
 )

@@ -6,7 +6,7 @@ from mulin.apps.reporting import listing, views
 
 app_name = "reporting"
 urlpatterns = [
-    path("must-report/", views.new, name="new"),
-    path("must-report/<uuid:uuid>/", views.report, name="report"),
-    path("desk/must-report/", listing.list_reports, name="desk"),
+    path("must-report/", views.submit_mandatory_report, name="new"),
+    path("must-report/<uuid:uuid>/", views.show_mandatory_report, name="report"),
+    path("desk/must-report/", listing.list_mandatory_reports, name="desk"),
 ]

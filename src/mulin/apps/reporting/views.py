@@ -13,10 +13,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.reporting import actions
-from mulin.apps.reporting.forms import DismissForm, NoteForm, ReportedForm
-from mulin.apps.reporting.listing import TITLE, build_status_cell, find_reports
+from mulin.apps.reporting.forms import DismissReportForm, MandatoryReportForm, ReportMadeForm
+from mulin.apps.reporting.listing import TITLE, build_report_status_cell, list_visible_reports
 from mulin.apps.reporting.models import Report
-from mulin.apps.reporting.policies import WORK
+from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actions import log_access
@@ -29,22 +29,25 @@ from mulin.core.workbench import Action, ActionSubject, Link, Record, TimelineIt
 ROWS = 25
 
 
-def _link_home(viewer: Viewer) -> Link:
-    return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(WORK) else "reporting:new"))
+def _build_parent_link(viewer: Viewer) -> Link:
+    return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"))
 
 
 @declare_page_access(signed_in=True, post=True)
-def new(request: Request) -> HttpResponse:
+def submit_mandatory_report(request: Request) -> HttpResponse:
     """Show the form for recording a case to report, for workers and for helpers who sign in with a card."""
     viewer = request.viewer
-    build_form = partial(NoteForm, initial={"place": next((grant.path for grant in viewer.grants), "")})
-    context = {"provisions": PROVISIONS, "rows": find_reports(viewer).filter(noted_by=viewer.ref)[:ROWS]}
+    build_form = partial(MandatoryReportForm, initial={"place": next((grant.path for grant in viewer.grants), "")})
+    context = {"provisions": PROVISIONS, "rows": list_visible_reports(viewer).filter(noted_by=viewer.ref)[:ROWS]}
 
-    def note(form: NoteForm) -> str:
-        return reverse("reporting:report", args=[actions.note(by=viewer, now=timezone.now(), **form.cleaned_data).uuid])
+    def note(form: MandatoryReportForm) -> str:
+        return reverse(
+            "reporting:report",
+            args=[actions.create_mandatory_report(by=viewer, now=timezone.now(), **form.cleaned_data).uuid],
+        )
 
     if viewer.grants:
-        home = reverse("reporting:desk" if viewer.can_somewhere(WORK) else "desk")
+        home = reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk")
         action = Action(
             _("登记强制报告"),
             note,
@@ -61,7 +64,7 @@ def new(request: Request) -> HttpResponse:
     return render(request, "reporting/new.html", {**context, "form": form}, status=get_form_status_code(request))
 
 
-def _list_history(row: Report) -> list[TimelineItem]:
+def _list_report_history(row: Report) -> list[TimelineItem]:
     who = get_actor_names_for_subject([row.noted_by, row.closed_by])
     items = [TimelineItem(row.noted_at, _("登记情况"), who.get(row.noted_by, ""), quote=row.words.text, icon="inbox")]
     if row.closed_at and row.outcome:
@@ -75,14 +78,14 @@ def _list_history(row: Report) -> list[TimelineItem]:
     return items
 
 
-def _serve_staff(request: Request, row: Report) -> HttpResponse:
+def _serve_staff_page(request: Request, row: Report) -> HttpResponse:
     viewer = request.viewer
     how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
     found = {
         "report": Action(
             _("登记报告结果"),
-            lambda form: actions.reported(**how, **form.cleaned_data),
-            partial(ReportedForm, kind=row.kind),
+            lambda form: actions.record_report_made(**how, **form.cleaned_data),
+            partial(ReportMadeForm, kind=row.kind),
             offered=not row.closed_at,
             note=_("请先报告，再登记。保存后不能修改，也不会公开。"),
             button=_("已报告，保存"),
@@ -90,11 +93,11 @@ def _serve_staff(request: Request, row: Report) -> HttpResponse:
             intro="reporting/calls.html",
         )
     }
-    if gate.has_permission(viewer, WORK, row):
+    if gate.has_permission(viewer, CARE_WORK_PERMISSION, row):
         found["dismiss"] = Action(
             _("核实后撤销"),
-            lambda form: actions.dismiss(**how, **form.cleaned_data),
-            DismissForm,
+            lambda form: actions.dismiss_mandatory_report(**how, **form.cleaned_data),
+            DismissReportForm,
             offered=not row.closed_at and row.noted_by != viewer.ref,
             note=_("只用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
             icon="undo-2",
@@ -102,14 +105,14 @@ def _serve_staff(request: Request, row: Report) -> HttpResponse:
     record = Record(
         title=row.get_kind_display(),
         url=request.path,
-        parent=_link_home(viewer),
+        parent=_build_parent_link(viewer),
         template="reporting/record.html",
         facts="reporting/facts.html",
         dated=row,
         context=lambda: {
             "row": row,
-            "status": build_status_cell(row),
-            "history": _list_history(row),
+            "status": build_report_status_cell(row),
+            "history": _list_report_history(row),
             "provisions": PROVISIONS,
         },
         default_post="dismiss" if "dismiss" in request.POST else "report",
@@ -117,12 +120,12 @@ def _serve_staff(request: Request, row: Report) -> HttpResponse:
     return serve_record(request, record, found, next_step="report")
 
 
-def _serve_witness(request: Request, row: Report) -> HttpResponse:
+def _serve_witness_page(request: Request, row: Report) -> HttpResponse:
     """Serve the page on which an author without a staff role reads her report and records whom she told."""
-    form = ReportedForm(request.POST if request.method == "POST" else None, kind=row.kind)
+    form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=row.kind)
     if form.is_valid():
         with refusal_as_form_error(form):
-            actions.reported(uuid=row.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data)
+            actions.record_report_made(uuid=row.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data)
             return redirect("reporting:report", row.uuid)
     who = get_actor_names_for_subject([row.noted_by, row.closed_by])
     context = {"row": row, "form": form, "noted_by": who.get(row.noted_by, ""), "closed_by": who.get(row.closed_by, "")}
@@ -130,7 +133,7 @@ def _serve_witness(request: Request, row: Report) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def report(request: Request, uuid: UUID) -> HttpResponse:
+def show_mandatory_report(request: Request, uuid: UUID) -> HttpResponse:
     """Show one mandatory report and log the access.
 
     The access is logged under the report, because the person's own log would reveal the reporter.
@@ -138,4 +141,4 @@ def report(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     row = gate.get_visible_or_404(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
     with log_access(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
-        return _serve_staff(request, row) if viewer.grants else _serve_witness(request, row)
+        return _serve_staff_page(request, row) if viewer.grants else _serve_witness_page(request, row)

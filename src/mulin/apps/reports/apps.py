@@ -14,12 +14,12 @@ class ReportsConfig(AppConfig):
         """Register the policies, checks, topics job, entry text and the erasure of voices from topics."""
         from mulin.apps.reports import checks, policies  # noqa: PLC0415
         from mulin.apps.reports.actions import topics  # noqa: PLC0415
-        from mulin.apps.reports.entry_text import tell  # noqa: PLC0415
+        from mulin.apps.reports.entry_text import describe_brief_entry  # noqa: PLC0415
         from mulin.apps.voice import personal_data  # noqa: PLC0415
         from mulin.core.records import entry_text  # noqa: PLC0415
 
-        policies.register()
-        checks.register()
-        topics.register()
-        entry_text.register(("brief",), tell)
+        policies.register_policies()
+        checks.register_checks()
+        topics.register_topics_job()
+        entry_text.register(("brief",), describe_brief_entry)
         personal_data.register_voice_unlinker("reports.Topic", lambda voice: voice.topics.clear())

@@ -14,7 +14,7 @@ WIDE, ROW, LETTER, GAP = 1840, 76, 48, 24  # pixels: 156 mm at 300 an inch, lett
 LINE = 4
 
 
-def png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
+def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     """Draw (name, value, filled) rows as a PNG bar chart; comparison bars are only outlined."""
     path, face = FontBook.of_machine().files("sans")[0]
     font = ImageFont.truetype(path, LETTER, index=face)

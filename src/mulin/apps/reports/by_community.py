@@ -8,19 +8,19 @@ from html import escape
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 
-from mulin.apps.reports.month_summary import month_heads
-from mulin.apps.reports.queries.month_report import Line
+from mulin.apps.reports.month_summary import get_comparison_headings
+from mulin.apps.reports.queries.month_report import ReportLine
 from mulin.apps.voice.rules.month import Month
 
 
-def table_rows(
+def render_community_rows(
     heads: Sequence[str | Promise], rows: Iterable[tuple[str, Sequence[tuple[int | None, str]]]]
 ) -> SafeString:
     """Render one table row per community from its (figure, link) pairs, in the order of `heads`.
 
     A figure that is not known is a dash.
 
-    >>> table_rows(["逾期"], [("桂花里", [(3, "/list/?place=a&late=1")])])[:84]
+    >>> render_community_rows(["逾期"], [("桂花里", [(3, "/list/?place=a&late=1")])])[:84]
     '<tr><th scope="row">桂花里</th><td class="num"><a href="/list/?place=a&amp;late=1">3<sp'
     """
     said = [escape(str(head)) for head in heads]  # translated and escaped once
@@ -39,10 +39,12 @@ def table_rows(
     return mark_safe("".join(drawn))
 
 
-def compared_rows(heads: Sequence[str], rows: Iterable[tuple[str, Sequence[Line]]], month: Month) -> SafeString:
+def render_community_comparison_rows(
+    heads: Sequence[str], rows: Iterable[tuple[str, Sequence[ReportLine]]], month: Month
+) -> SafeString:
     """Render one table row per community, with last month's and last year's value below each figure."""
     said = [escape(head) for head in heads]
-    earlier = [escape(head) for head in month_heads()[1:]]
+    earlier = [escape(head) for head in get_comparison_headings()[1:]]
     drawn = []
     for name, lines in rows:
         title = escape(name)

@@ -12,22 +12,24 @@ from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import load_thread_entries
 
-SAID = ("brief_published", "brief_answered")
+CHECKED_ENTRY_TYPES = ("brief_published", "brief_answered")
 
 
-def _briefs() -> Iterator[int | Finding]:
+def _verify_briefs() -> Iterator[int | Finding]:
     """Compare every brief with its register entries."""
     heads = {*Brief.objects.values_list("head", flat=True)}
     known = {canon.GENESIS, *Entry.objects.filter(hash__in=heads).values_list("hash", flat=True)}
     for brief in Brief.objects.select_related("thread").order_by("pk").iterator():
-        said = {line.verb: line.payload for line in load_thread_entries(brief.thread) if line.verb in SAID}
-        for what in _wrong(brief, said, known):
+        said = {
+            line.verb: line.payload for line in load_thread_entries(brief.thread) if line.verb in CHECKED_ENTRY_TYPES
+        }
+        for what in _list_brief_mismatches(brief, said, known):
             yield Finding(brief.thread.number, what)
         yield 1
 
 
-def _wrong(brief: Brief, said: dict[str, dict[str, object]], heads: set[str]) -> Iterator[str]:
-    published, answered = (said.get(verb) for verb in SAID)
+def _list_brief_mismatches(brief: Brief, said: dict[str, dict[str, object]], heads: set[str]) -> Iterator[str]:
+    published, answered = (said.get(verb) for verb in CHECKED_ENTRY_TYPES)
     if brief.state == Brief.State.DRAFT:
         if said:
             yield "台账里已经公布，却还是草稿"
@@ -42,10 +44,10 @@ def _wrong(brief: Brief, said: dict[str, dict[str, object]], heads: set[str]) ->
     now = (brief.answer, str(brief.answered_on)) if brief.state == Brief.State.ANSWERED else None
     if now != ((answered["text"], answered["on"]) if answered else None):
         yield "答复和台账里记的不一样"
-    yield from _cited(brief)
+    yield from _list_citation_mismatches(brief)
 
 
-def _cited(brief: Brief) -> Iterator[str]:
+def _list_citation_mismatches(brief: Brief) -> Iterator[str]:
     try:
         counted = json.loads(brief.figures)
         cited = {number: (seq, hashed) for number, seq, hashed in counted["cited"]}
@@ -64,5 +66,5 @@ def _cited(brief: Brief) -> Iterator[str]:
             yield f"引的台账第 {seq} 条（{number}）不是公布时的那一条"
 
 
-def register() -> None:
-    checks.register(checks.Check("建议", Brief.objects.count, _briefs))
+def register_checks() -> None:
+    checks.register(checks.Check("建议", Brief.objects.count, _verify_briefs))

@@ -11,19 +11,19 @@ from django.utils.translation import ngettext
 from mulin.core.records.writing import EntryData
 
 
-def _published(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_publication(fact: dict[str, Any]) -> tuple[str, str]:
     n = len(fact["matters"])
     said = ngettext("公布了建议，以 %(n)d 件事为据", "公布了建议，以 %(n)d 件事为据", n) % {"n": n}
     return said, _("请%(asked)s办") % {"asked": fact["asked"]}
 
 
-TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "brief_made": lambda _fact: (_("在写一份建议"), ""),
-    "brief_published": _published,
+    "brief_published": _describe_publication,
     "brief_answered": lambda fact: (_("%(asked)s答复了建议") % {"asked": fact["asked"]}, fact["text"]),
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_brief_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and detail text of a brief's register entry."""
-    return TELL[line.verb](line.payload)
+    return ENTRY_DESCRIBERS[line.verb](line.payload)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.reports.actions.brief import Asking
+from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.rules.brief import LONGEST_ANSWER, LONGEST_ASK
 from mulin.apps.reports.rules.month import LONGEST_NOTE
 from mulin.core.fields import DayField, TokenForm
@@ -13,7 +13,7 @@ from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
-class AskingForm(TokenForm):
+class BriefTextForm(TokenForm):
     """A form for a brief's title, addressee and request; figures are counted, never typed."""
 
     title = forms.CharField(label=_("标题"), max_length=80)
@@ -26,13 +26,13 @@ class AskingForm(TokenForm):
     )
     version = forms.IntegerField(widget=forms.HiddenInput(), required=False)
 
-    def asking(self) -> Asking:
+    def asking(self) -> BriefText:
         """Return the brief's text from the cleaned data."""
         data = self.cleaned_data
-        return Asking(data["title"], data["asked"], data["ask"])
+        return BriefText(data["title"], data["asked"], data["ask"])
 
 
-class NewForm(PlaceChoicesMixin, AskingForm):
+class NewBriefForm(PlaceChoicesMixin, BriefTextForm):
     """A form for a new brief and the place it concerns."""
 
     place = forms.ModelChoiceField(
@@ -40,7 +40,7 @@ class NewForm(PlaceChoicesMixin, AskingForm):
     )
 
 
-class AnswerForm(TokenForm):
+class BriefAnswerForm(TokenForm):
     """A form to record the addressee's answer to a brief."""
 
     text = forms.CharField(label=_("答复内容"), widget=forms.Textarea(attrs={"rows": 5}), max_length=LONGEST_ANSWER)

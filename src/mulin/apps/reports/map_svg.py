@@ -10,20 +10,20 @@ from html import escape
 
 from django.utils.safestring import SafeString, mark_safe
 
-from mulin.apps.reports.rules.map_drawing import RADIUS, WIDTH, Area, Drawing
+from mulin.apps.reports.rules.map_drawing import RADIUS, WIDTH, DrawnArea, MapLayout
 
 
-def _area(one: Area) -> str:
+def _render_area_polygon(one: DrawnArea) -> str:
     shape = f'<polygon points="{one.points}" fill="{one.colour}" stroke="#fffdf8" stroke-width="5"/>'
     return f'<a href="{escape(one.link)}" aria-label="{escape(one.name)} {one.n}">{shape}</a>'
 
 
-def _name(one: Area) -> str:
+def _render_area_label(one: DrawnArea) -> str:
     lines = "".join(f'<text x="{one.x}" y="{y}">{escape(text)}</text>' for text, y in one.lines)
     return f'{lines}<text class="map__n" x="{one.x}" y="{one.y}">{one.n}</text>'
 
 
-def svg(drawn: Drawing, label: str) -> SafeString:
+def render_map_svg(drawn: MapLayout, label: str) -> SafeString:
     """Render the community map as SVG with `label` for screen readers; empty if no community has a shape."""
     if not drawn.areas:
         return SafeString()
@@ -34,6 +34,6 @@ def svg(drawn: Drawing, label: str) -> SafeString:
     )
     return mark_safe(
         f'<svg class="map" role="group" aria-label="{escape(label)}" viewBox="0 0 {WIDTH} {drawn.height}">'
-        f"{''.join(map(_area, drawn.areas))}"
-        f'<g class="map__names" aria-hidden="true">{"".join(map(_name, drawn.areas))}{marks}</g></svg>'
+        f"{''.join(map(_render_area_polygon, drawn.areas))}"
+        f'<g class="map__names" aria-hidden="true">{"".join(map(_render_area_label, drawn.areas))}{marks}</g></svg>'
     )

@@ -10,7 +10,7 @@ from typing import Any
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.reports.rules.brief import content
+from mulin.apps.reports.rules.brief import serialize_brief_content
 from mulin.apps.voice.models.matters import Matter
 from mulin.apps.voice.models.voices import Voice
 from mulin.core.places.queries import NAMES
@@ -63,7 +63,7 @@ class Brief(models.Model):
     @property
     def digest(self) -> str:
         """Return the SHA-256 of the brief's content, as recorded in its publication entry."""
-        whole = content(
+        whole = serialize_brief_content(
             number=self.thread.number,
             title=self.title,
             asked=self.asked,
@@ -106,7 +106,7 @@ class Topic(models.Model):
     made_at = models.DateTimeField()
     voices = models.ManyToManyField(Voice, related_name="topics")
 
-    public_title: str  # annotated by `queries.topics.with_public_title`
+    public_title: str  # annotated by `queries.topics.annotate_public_title`
 
     class Meta:
         db_table = "voice_topic"

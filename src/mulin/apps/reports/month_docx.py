@@ -28,10 +28,10 @@ from docx.text.paragraph import Paragraph
 
 from mulin.apps.reports import bar_picture
 from mulin.apps.reports import month_summary as summary
-from mulin.apps.reports.queries.month_report import Line, Report
+from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import Which
+from mulin.apps.voice.rules.rates import RateKind
 from mulin.core.language import is_english_active
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
@@ -49,7 +49,7 @@ INDENT = Pt(32)  # two characters
 CENTER = WD_ALIGN_PARAGRAPH.CENTER
 
 
-class Cell(NamedTuple):
+class DocxCell(NamedTuple):
     """A table cell's text, its link and the small text below it."""
 
     text: str
@@ -57,7 +57,7 @@ class Cell(NamedTuple):
     below: str = ""
 
 
-def _sheet(document: Document) -> None:
+def _set_up_page_and_styles(document: Document) -> None:
     """Set the document's page size and styles, and number its pages."""
     section = document.sections[0]
     section.page_width, section.page_height = Mm(210), Mm(297)
@@ -90,11 +90,11 @@ def _sheet(document: Document) -> None:
     for language in styles.element.iter(qn("w:lang")):
         language.set(qn("w:eastAsia"), "zh-CN")  # else every character is marked as a mistake
     document.settings.odd_and_even_pages_header_footer = True
-    _page_number(section.footer.paragraphs[0], WD_ALIGN_PARAGRAPH.RIGHT)
-    _page_number(section.even_page_footer.paragraphs[0], WD_ALIGN_PARAGRAPH.LEFT)
+    _add_page_number(section.footer.paragraphs[0], WD_ALIGN_PARAGRAPH.RIGHT)
+    _add_page_number(section.even_page_footer.paragraphs[0], WD_ALIGN_PARAGRAPH.LEFT)
 
 
-def _page_number(foot: Paragraph, side: WD_ALIGN_PARAGRAPH) -> None:
+def _add_page_number(foot: Paragraph, side: WD_ALIGN_PARAGRAPH) -> None:
     foot.alignment = side
     foot.add_run("— ")
     number = OxmlElement("w:fldSimple")
@@ -104,7 +104,7 @@ def _page_number(foot: Paragraph, side: WD_ALIGN_PARAGRAPH) -> None:
     foot.add_run(" —")
 
 
-def _write(paragraph: Paragraph, cell: Cell) -> None:
+def _add_linked_text(paragraph: Paragraph, cell: DocxCell) -> None:
     run = paragraph.add_run(cell.text)
     if cell.link:
         link = OxmlElement("w:hyperlink")
@@ -113,10 +113,10 @@ def _write(paragraph: Paragraph, cell: Cell) -> None:
         paragraph._p.append(link)  # noqa: SLF001
 
 
-def _table(
+def _add_table(
     document: Document,
     heads: Sequence[str],
-    rows: Sequence[Sequence[Cell]],
+    rows: Sequence[Sequence[DocxCell]],
     widths: Sequence[float],
     *,
     small: bool = False,
@@ -130,13 +130,13 @@ def _table(
     wide = [Mm(WIDE * width / sum(widths)) for width in widths]
     for column, width in zip(table.columns, wide, strict=True):
         column.width = width
-    for line, row in zip(table.rows, [[Cell(head) for head in heads], *rows], strict=True):
+    for line, row in zip(table.rows, [[DocxCell(head) for head in heads], *rows], strict=True):
         line._tr.get_or_add_trPr().append(OxmlElement("w:cantSplit"))  # noqa: SLF001
         for position, (box, cell) in enumerate(zip(line.cells, row, strict=True)):
             box.width = wide[position]
             paragraph = box.paragraphs[0]
             paragraph.style = style
-            _write(paragraph, cell)
+            _add_linked_text(paragraph, cell)
             if position and (cell.text[:1].isdecimal() or cell.text == "—") and len(cell.text) < 8:
                 paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
             if cell.below:
@@ -153,25 +153,27 @@ def _table(
     table._tbl.tblPr.find(qn("w:tblLook")).addprevious(margins)  # noqa: SLF001 - Word wants its order
 
 
-def _say(document: Document, words: str) -> None:
+def _add_body_paragraph(document: Document, words: str) -> None:
     document.add_paragraph(words).paragraph_format.first_line_indent = INDENT
 
 
-def _heading(document: Document, title: str, n: int) -> None:
+def _add_numbered_heading(document: Document, title: str, n: int) -> None:
     """Add the heading of part `n`, counted from zero."""
     if document.element.body[-2].tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)
     document.add_heading(f"{n + 1}. {title}" if is_english_active() else f"{NUMERALS[n]}、{title}", level=1)
 
 
-def _opening(document: Document, report: Report, where: str) -> None:
+def _add_summary_section(document: Document, report: MonthReport, where: str) -> None:
     """Add the ten-line summary and the charts; the charts are skipped if no Chinese font is installed."""
-    _heading(document, _("本月概要"), 0)
-    for n, line in enumerate(summary.ten_lines(report, where), 1):
-        _say(document, f"{n}. {line}")
-    for n, picture in enumerate(summary.pictures(report), 1):
+    _add_numbered_heading(document, _("本月概要"), 0)
+    for n, line in enumerate(summary.build_summary_sentences(report, where), 1):
+        _add_body_paragraph(document, f"{n}. {line}")
+    for n, picture in enumerate(summary.build_summary_charts(report), 1):
         try:
-            drawn = bar_picture.png([(bar.label, bar.n, bar.month == report.month) for bar in picture.bars])
+            drawn = bar_picture.render_bar_chart_png(
+                [(bar.label, bar.n, bar.month == report.month) for bar in picture.bars]
+            )
         except NoFont:
             return
         holder = document.add_paragraph(style=IN_TABLES)
@@ -183,21 +185,21 @@ def _opening(document: Document, report: Report, where: str) -> None:
         caption.alignment, caption.paragraph_format.space_after = CENTER, Pt(12)
 
 
-def as_docx(report: Report, *, where: str, site: str) -> bytes:
+def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> bytes:
     """Render the monthly report as a .docx file; `where` names the place and `site` prefixes the links."""
     document = docx.Document()
-    _sheet(document)
+    _set_up_page_and_styles(document)
     month = report.month
 
-    def figure(line: Line, n: int | None, when: Month) -> Cell:
-        return Cell("—") if n is None else Cell(str(n), site + line.build_rows_url(when))
+    def figure(line: ReportLine, n: int | None, when: Month) -> DocxCell:
+        return DocxCell("—") if n is None else DocxCell(str(n), site + line.build_rows_url(when))
 
-    def figures(line: Line) -> list[Cell]:
+    def figures(line: ReportLine) -> list[DocxCell]:
         return [figure(line, *one) for one in zip((line.n, *line.compared), (month, *month.compared), strict=True)]
 
-    def stacked(line: Line) -> Cell:
+    def stacked(line: ReportLine) -> DocxCell:
         now, *earlier = figures(line)
-        return Cell(now.text, now.link, "/".join(one.text for one in earlier))
+        return DocxCell(now.text, now.link, "/".join(one.text for one in earlier))
 
     whose = {"where": where, "month": dateformat.format(month.first, _("Y年n月"))}
     about = document.core_properties
@@ -205,89 +207,95 @@ def as_docx(report: Report, *, where: str, site: str) -> bytes:
     about.author, about.comments = where, ""
     about.created = about.modified = report.made_at.astimezone(UTC)
     document.add_heading(title, level=0)
-    made = {"day": _full(report.made_at)}
+    made = {"day": _format_full_date(report.made_at)}
     source = document.add_paragraph(_("%(day)s根据公开台账统计。点击数字可查看明细。") % made, style=IN_TABLES)
     source.alignment, source.paragraph_format.space_after = CENTER, Pt(16)
-    _opening(document, report, where)
+    _add_summary_section(document, report, where)
     for n, section in enumerate(report.sections, 1):
-        _heading(document, section.title, n)
+        _add_numbered_heading(document, section.title, n)
         if section.note and section.note.text:
             for words in section.note.text.splitlines():
-                _say(document, words)
+                _add_body_paragraph(document, words)
         if section.lines:
-            lines = [(Cell(line.named), *figures(line)) for line in section.lines]
-            _table(document, [_("指标"), *summary.month_heads()], lines, (7, 2, 2, 2))
-        _details(document, report, section.code, site)
+            lines = [(DocxCell(line.named), *figures(line)) for line in section.lines]
+            _add_table(document, [_("指标"), *summary.get_comparison_headings()], lines, (7, 2, 2, 2))
+        _add_section_details(document, report, section.code, site)
     if report.across:
-        _heading(document, _("各社区"), len(report.sections) + 1)
+        _add_numbered_heading(document, _("各社区"), len(report.sections) + 1)
         document.add_paragraph(
             _("每个数下面的小字：上月 / 去年同月"), style=SMALL
         ).paragraph_format.keep_with_next = True
-        across = [(Cell(name), *map(stacked, lines)) for name, lines in report.across]
-        _table(document, [_("社区"), *report.heads], across, (3, *[1.5] * len(report.heads)))
+        across = [(DocxCell(name), *map(stacked, lines)) for name, lines in report.across]
+        _add_table(document, [_("社区"), *report.heads], across, (3, *[1.5] * len(report.heads)))
     out = io.BytesIO()
     document.save(out)
     return out.getvalue()
 
 
-def _details(document: Document, report: Report, code: str, site: str) -> None:
+def _add_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:
     """Add the tables or paragraphs that follow a section's figures."""
     if code == "judged":
-        _rates(document, report, site)
+        _add_rates_table(document, report, site)
     elif code == "decided":
-        _decided(document, report)
+        _add_meeting_decisions(document, report)
     elif code == "late" and report.late:
-        held = [(Cell(one.name), Cell(str(one.n)), Cell(one.longest.title)) for one in report.holders]
-        _table(document, [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")], held, (6, 1.4, 7))
-        _late(document, report.late, site)
+        held = [(DocxCell(one.name), DocxCell(str(one.n)), DocxCell(one.longest.title)) for one in report.holders]
+        _add_table(document, [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")], held, (6, 1.4, 7))
+        _add_overdue_table(document, report.late, site)
     elif code == "topics":
-        _topics(document, report, site)
+        _add_hot_topics(document, report, site)
 
 
-def _full(moment: datetime) -> str:
+def _format_full_date(moment: datetime) -> str:
     return dateformat.format(to_local_date(moment), _("Y年n月j日"))
 
 
-def _rates(document: Document, report: Report, site: str) -> None:
+def _add_rates_table(document: Document, report: MonthReport, site: str) -> None:
     month = report.month
     asked = {"month": str(month.number)} | ({"place": month.place} if month.place else {})
 
-    def part(which: Which, name: str, n: int) -> Cell:
-        return Cell(str(n), f"{site}{reverse('voice:rate_rows')}?{urlencode({'rate': which, 'part': name} | asked)}")
+    def part(which: RateKind, name: str, n: int) -> DocxCell:
+        return DocxCell(
+            str(n), f"{site}{reverse('voice:rate_rows')}?{urlencode({'rate': which, 'part': name} | asked)}"
+        )
 
     shares = [
         (
-            Cell(name),
-            *map(Cell, shown),
+            DocxCell(name),
+            *map(DocxCell, shown),
             part(which, "good", rate.good),
             part(which, "all", rate.n),
             part(which, "silent", rate.silent),
         )
-        for which, (name, shown), rate in zip(Which, summary.rate_rows(report), report.three, strict=True)
+        for which, (name, shown), rate in zip(
+            RateKind, summary.build_rate_comparison_rows(report), report.three, strict=True
+        )
     ]
-    heads = [_("比例"), *summary.month_heads(), _("达标数"), _("总数"), _("未答复或未评价")]
-    _table(document, heads, shares, (2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
+    heads = [_("比例"), *summary.get_comparison_headings(), _("达标数"), _("总数"), _("未答复或未评价")]
+    _add_table(document, heads, shares, (2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
 
 
-def _decided(document: Document, report: Report) -> None:
+def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
     for item in report.decided:
-        day = _full(item.meeting.starts_at or report.made_at)
+        day = _format_full_date(item.meeting.starts_at or report.made_at)
         said = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
-        _say(document, _("%(day)s，%(where)s议“%(title)s”：") % said + " ".join(item.disposition.split()))
+        _add_body_paragraph(
+            document, _("%(day)s，%(where)s议“%(title)s”：") % said + " ".join(item.disposition.split())
+        )
 
 
-def _late(document: Document, late: Sequence[Matter], site: str) -> None:
+def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) -> None:
     rows = [
         (
-            Cell(row.thread.number, site + reverse("voice:matter_desk", args=[row.thread.number])),
-            Cell(row.title),
-            Cell(" · ".join(filter(None, (row.holder.title, summary.steering(row))))),
-            Cell(_full(row.due_at)),
+            DocxCell(row.thread.number, site + reverse("voice:matter_desk", args=[row.thread.number])),
+            DocxCell(row.title),
+            DocxCell(" · ".join(filter(None, (row.holder.title, summary.describe_office_follow_up(row))))),
+            DocxCell(_format_full_date(row.due_at)),
         )
         for row in late
         if row.due_at
     ]
-    _table(
+    _add_table(
         document,
         [_("编号"), pgettext("kind", "事项"), _("承办单位"), _("逾期起始日")],
         rows,
@@ -296,12 +304,12 @@ def _late(document: Document, late: Sequence[Matter], site: str) -> None:
     )
 
 
-def _topics(document: Document, report: Report, site: str) -> None:
+def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
     for topic in report.topics:
         people = ngettext("%(n)s 个人", "%(n)s 个人", topic.people) % {"n": topic.people}
         said, where = topic.public_title or _("尚未受理的问题"), topic.where or _("不止一处")
         line = document.add_paragraph(f"{said} · {where} · ", style="List Bullet")
-        _write(line, Cell(people, site + reverse("reports:topic", args=[topic.uuid])))
+        _add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
     if not report.topics:
         over = _("本节反映当前情况，只列入当月月报。")
-        _say(document, over if report.over else _("现在没有。"))
+        _add_body_paragraph(document, over if report.over else _("现在没有。"))

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from django.utils import dateformat
 from django.utils.translation import gettext as _
 
-from mulin.apps.reports.queries.month_report import Line, Report
+from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate
@@ -16,46 +16,49 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import to_local_date
 
 
-class Bar(NamedTuple):
+class ChartBar(NamedTuple):
     """One bar of a chart: the value of a report line in one month."""
 
     label: str
     n: int
-    line: Line
+    line: ReportLine
     month: Month
 
 
-class Picture(NamedTuple):
+class BarChart(NamedTuple):
     """A bar chart with its title."""
 
     title: str
-    bars: list[Bar]
+    bars: list[ChartBar]
 
 
-def month_heads() -> tuple[str, str, str]:
+def get_comparison_headings() -> tuple[str, str, str]:
     """Return the column headings for this month, last month and the same month last year."""
     return _("本月"), _("上月"), _("去年同月")
 
 
-def share(rate: Rate) -> str:
+def format_rate_for_table(rate: Rate) -> str:
     """Format a rate as a percentage, or say that there are too few cases for one."""
     return f"{rate.percent}%" if rate.enough else _("太少，不算比例") if rate.n else "—"
 
 
-def rate_rows(report: Report) -> list[tuple[str, list[str]]]:
+def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]]]:
     """Return each rate's name and its formatted value this month, last month and a year ago."""
     names = (_("按时答复率"), _("解决率"), _("满意率"))
-    return [(name, [*map(share, rates)]) for name, *rates in zip(names, report.three, *report.compared, strict=True)]
+    return [
+        (name, [*map(format_rate_for_table, rates)])
+        for name, *rates in zip(names, report.three, *report.compared, strict=True)
+    ]
 
 
-def steering(matter: Matter) -> str:
+def describe_office_follow_up(matter: Matter) -> str:
     """Describe how often the office has urged an overdue matter and whether it supervises it."""
     urged, watched = getattr(matter, "urged", 0), getattr(matter, "watched", False)
     said = [_("催办 %(n)s 次") % {"n": urged} if urged else "", _("在督办") if watched else ""]
     return " · ".join(filter(None, said))
 
 
-def _figure(line: Line) -> dict[str, object]:
+def _build_figure_placeholders(line: ReportLine) -> dict[str, object]:
     """Return a figure and its comparison phrase as placeholders; months without records are left out."""
     before, year_ago = line.compared
     said = [
@@ -65,7 +68,7 @@ def _figure(line: Line) -> dict[str, object]:
     return {"n": line.n, "then": "".join(said)}
 
 
-def _most_said(report: Report) -> str:
+def _describe_top_category(report: MonthReport) -> str:
     about = [line for _section, line in report.lines() if line.what == "about" and line.n]
     if not about:
         return _("没有诉求归入事项。")
@@ -74,14 +77,18 @@ def _most_said(report: Report) -> str:
     return (_("反映最多的是%(what)s，各%(n)s条。") if most[1:] else _("反映最多的是%(what)s，%(n)s条。")) % said
 
 
-def _in_time(rate: Rate) -> str:
+def _describe_timely_answers(rate: Rate) -> str:
     if not rate.n:
         return _("没有到期应答复的事项。")
-    said = {"n": rate.n, "good": rate.good, "share": _("，占%(share)s") % {"share": share(rate)} if rate.enough else ""}
+    said = {
+        "n": rate.n,
+        "good": rate.good,
+        "share": _("，占%(share)s") % {"share": format_rate_for_table(rate)} if rate.enough else "",
+    }
     return _("应答复%(n)s件，按时答复%(good)s件%(share)s。") % said
 
 
-def _with_whom(report: Report) -> str:
+def _describe_overdue_units(report: MonthReport) -> str:
     if not report.holders:
         return _("各承办单位均无逾期事项。")
     first = report.late[0]
@@ -96,7 +103,7 @@ def _with_whom(report: Report) -> str:
     return _("其中%(whose)s；最久的是“%(title)s”，%(day)s起逾期。") % said
 
 
-def ten_lines(report: Report, where: str) -> list[str]:
+def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
     month, today = report.month, to_local_date(report.made_at)
     when = dateformat.format(month.first, _("Y年n月"))
@@ -104,7 +111,7 @@ def ten_lines(report: Report, where: str) -> list[str]:
         when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": format_short_date(today, today)}
 
     def of(what: str) -> dict[str, object]:
-        return _figure(report.get_total_line(what))
+        return _build_figure_placeholders(report.get_total_line(what))
 
     def n(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
@@ -115,29 +122,31 @@ def ten_lines(report: Report, where: str) -> list[str]:
     met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
     return [
         heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
-        _most_said(report),
+        _describe_top_category(report),
         _("受理事项%(n)s件%(then)s。") % of("opened"),
         _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (of("delivered") | n("promised")),
-        _in_time(report.three.answered),
+        _describe_timely_answers(report.three.answered),
         _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % n("solved", "not_solved")
         + (_("另有%(unjudged)s件未评价，不计入解决。") % n("unjudged") if report.get_total_line("unjudged").n else ""),
         _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % n("meetings", "decided")
         if met
         else _("会议功能没有启用，开了几次会这里不知道。"),
         late % of("late"),
-        _with_whom(report),
+        _describe_overdue_units(report),
         _("街道催办%(urged)s次，督办%(watched)s件。") % n("urged", "watched"),
     ]
 
 
-def pictures(report: Report) -> list[Picture]:
+def build_summary_charts(report: MonthReport) -> list[BarChart]:
     """Return two charts: the month against earlier ones, and voices by community or, within one, by channel."""
     month = report.month
     names = {"heard": _("收到诉求"), "delivered": _("单位办结"), "late": _("逾期事项")}
     compared = [
-        Bar(f"{name} · {head}", n, line, when)
+        ChartBar(f"{name} · {head}", n, line, when)
         for name, line in ((name, report.get_total_line(what)) for what, name in names.items())
-        for head, when, n in zip(month_heads(), (month, *month.compared), (line.n, *line.compared), strict=True)
+        for head, when, n in zip(
+            get_comparison_headings(), (month, *month.compared), (line.n, *line.compared), strict=True
+        )
         if n is not None
     ]
     if report.across:
@@ -145,5 +154,5 @@ def pictures(report: Report) -> list[Picture]:
     else:
         heard = [line for _section, line in report.lines() if line.parted == "channel"]
         title, parts = _("诉求来源"), [(line.label, line) for line in heard]
-    bars = sorted((Bar(name, line.n, line, month) for name, line in parts), key=lambda bar: -bar.n)
-    return [one for one in (Picture(_("环比和同比"), compared), Picture(title, bars)) if one.bars]
+    bars = sorted((ChartBar(name, line.n, line, month) for name, line in parts), key=lambda bar: -bar.n)
+    return [one for one in (BarChart(_("环比和同比"), compared), BarChart(title, bars)) if one.bars]

@@ -10,7 +10,7 @@ from django.urls import reverse
 from mulin.apps.reports.queries.overview import TOTAL, Period
 
 
-class Links:
+class OverviewLinks:
     """The URL builder of one overview. A group is a community's path, or a category within one community."""
 
     def __init__(self, place: str) -> None:

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.reports.models import Topic
 from mulin.apps.reports.queries.overview import Building
-from mulin.apps.reports.rules.pin_map import Pin, PinMap, Point, Region, lay_out_map, to_point
+from mulin.apps.reports.rules.pin_map import Pin, PinMap, Point, Region, convert_to_degrees, lay_out_pin_map
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_title, list_path_prefixes
 
@@ -25,7 +25,7 @@ class OverviewMap(NamedTuple):
     pinned: int  # matters
 
 
-def name_building(path: str, places: dict[str, Place], *, with_community: bool) -> str:
+def format_building_name(path: str, places: dict[str, Place], *, with_community: bool) -> str:
     """Return a building's name prefixed by its compound's, since numbers repeat between compounds."""
     above = [places[prefix].title for prefix in list_path_prefixes(path)[2:] if prefix in places]
     return " ".join([get_community_title(path), *above] if with_community else above)
@@ -34,10 +34,10 @@ def name_building(path: str, places: dict[str, Place], *, with_community: bool) 
 def _locate_topic(topic: Topic, places: dict[str, Place]) -> Point | None:
     """Return the point of the smallest mapped place around a topic; None if that is the whole sub-district."""
     above = (places.get(prefix) for prefix in reversed(list_path_prefixes(topic.place_path)[1:]))
-    return next((point for place in above if place and (point := to_point(place.lon_e7, place.lat_e7))), None)
+    return next((point for place in above if place and (point := convert_to_degrees(place.lon_e7, place.lat_e7))), None)
 
 
-def build_map(
+def build_overview_map(
     buildings: Sequence[Building], topics: Sequence[Topic], *, communities: Sequence[Place], home: Place | None
 ) -> OverviewMap:
     """Lay out the communities, or the compounds and buildings of `home`. Flats are never queried."""
@@ -48,7 +48,7 @@ def build_map(
     }
     wanted = Q(path__below=home.path) if home else Q(path__in=paths)
     places = {place.path: place for place in Place.objects.filter(wanted).exclude(kind=Kind.DOOR).order_by("path")}
-    named = [(name_building(one.path, places, with_community=home is None), one) for one in buildings]
+    named = [(format_building_name(one.path, places, with_community=home is None), one) for one in buildings]
     pins = [
         Pin(
             point,
@@ -57,13 +57,17 @@ def build_map(
             one.late,
         )
         for name, one in named
-        if (point := to_point(one.lon_e7, one.lat_e7))
+        if (point := convert_to_degrees(one.lon_e7, one.lat_e7))
     ]
     parts = [place for place in places.values() if place.kind in {Kind.COMPOUND, Kind.HAMLET}] if home else communities
-    regions = [Region(one.title, one.shape, to_point(one.lon_e7, one.lat_e7), one.kind in RURAL) for one in parts]
-    houses = [to_point(one.lon_e7, one.lat_e7) for one in places.values() if home and one.kind == Kind.BUILDING]
+    regions = [
+        Region(one.title, one.shape, convert_to_degrees(one.lon_e7, one.lat_e7), one.kind in RURAL) for one in parts
+    ]
+    houses = [
+        convert_to_degrees(one.lon_e7, one.lat_e7) for one in places.values() if home and one.kind == Kind.BUILDING
+    ]
     if home and not any(region.shape for region in regions):
         regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
     hot = [point for topic in topics if (point := _locate_topic(topic, places))]
-    drawing = lay_out_map(regions, pins, houses=[point for point in houses if point], hot=hot)
+    drawing = lay_out_pin_map(regions, pins, houses=[point for point in houses if point], hot=hot)
     return OverviewMap(drawing, named, sum(pin.running for pin in pins))

@@ -14,10 +14,10 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext, pgettext_lazy
 
-from mulin.apps.reports.overview_links import Links
+from mulin.apps.reports.overview_links import OverviewLinks
 from mulin.apps.reports.queries.overview import TOTAL, LateUnit, Overview, Period
 from mulin.apps.voice.models.voices import STAFF_CHANNELS
-from mulin.apps.voice.queries.matters import last_moment
+from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.charts import render_meter, render_sparkline, render_trend_chart
 from mulin.core.language import choose_localized_name
@@ -43,7 +43,7 @@ PENDING = ("week", "returned", "proposals", "climbed", "meeting", "watched")
 WAITING = gettext_lazy("待受理诉求")
 
 
-class Number(NamedTuple):
+class LinkedFigure(NamedTuple):
     """A figure with its link. `n` is the number of rows at `href`; `text`, if set, is shown instead."""
 
     label: Text
@@ -61,7 +61,7 @@ class GroupRow(NamedTuple):
     name: Text
     href: str
     sparkline: SafeString
-    numbers: list[Number]
+    numbers: list[LinkedFigure]
 
 
 def format_rate(rate: Rate) -> str:
@@ -71,11 +71,11 @@ def format_rate(rate: Rate) -> str:
     return f"{rate.good}/{rate.n}" if rate.n else "—"
 
 
-class Panels:
+class OverviewPanels:
     """A builder of the overview template's panels."""
 
     def __init__(self, found: Overview, place: str, now: datetime) -> None:
-        self.found, self.place, self.now, self.links = found, place, now, Links(place)
+        self.found, self.place, self.now, self.links = found, place, now, OverviewLinks(place)
         self.month = Period(found.year.months[-1:])
         self.heads = [
             _("本月受理"),
@@ -86,23 +86,23 @@ class Panels:
         ]
 
     def _describe_longest_delay(self, units: Sequence[LateUnit]) -> str:
-        since = last_moment(min((unit.since for unit in units), default=None))
+        since = to_last_second(min((unit.since for unit in units), default=None))
         if since is None:
             return ""
         days = (to_local_date(self.now) - to_local_date(since)).days
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
 
-    def _build_state_figure(self, state: str, group: str = TOTAL, label: str = "") -> Number:
+    def _build_state_figure(self, state: str, group: str = TOTAL, label: str = "") -> LinkedFigure:
         n = self.found.counts[state, group]
         style = "late" if n and state == "late" else ""
-        return Number(label or STATE_NAMES[state], n, self.links.build_state_url(state, group), style=style)
+        return LinkedFigure(label or STATE_NAMES[state], n, self.links.build_state_url(state, group), style=style)
 
-    def _build_rates(self, group: str) -> list[Number]:
+    def _build_rates(self, group: str) -> list[LinkedFigure]:
         kept, solved = self.found.get_completion_rate(group), self.found.get_solved_rate(group)
         due, judged = (self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged"))
         return [
-            Number(self.heads[3], kept.n, due, format_rate(kept), style="" if kept.enough else "soft"),
-            Number(
+            LinkedFigure(self.heads[3], kept.n, due, format_rate(kept), style="" if kept.enough else "soft"),
+            LinkedFigure(
                 self.heads[4],
                 solved.n,
                 judged,
@@ -112,14 +112,14 @@ class Panels:
             ),
         ]
 
-    def build_headline(self) -> list[Number]:
+    def build_headline(self) -> list[LinkedFigure]:
         """Return the five headline figures at the top of the overview."""
         found = self.found
         month = _("本月 %(n)s") % {"n": found.list_monthly_counts("opened")[-1]} if found.period != self.month else ""
         opened = self.links.build_figure_url("opened", found.period)
         kept, solved = self._build_rates(TOTAL)
         return [
-            Number(_("受理事项"), found.sum_period("opened"), opened, note=month),
+            LinkedFigure(_("受理事项"), found.sum_period("opened"), opened, note=month),
             self._build_state_figure("running")._replace(note=_("本周到期 %(n)s") % {"n": found.counts["week", TOTAL]}),
             self._build_state_figure("late")._replace(note=self._describe_longest_delay(found.late_units)),
             kept._replace(note=_("单位报告 %(good)s/%(n)s") % vars(found.get_completion_rate())),
@@ -134,7 +134,7 @@ class Panels:
         rows = []
         for month, *counts in zip(months, *series, strict=True):
             links = [self.links.build_figure_url(name, Period((month,))) for name in TREND]
-            rows.append((dateformat.format(month.first, _("Y年n月")), [*map(Number, heads, counts, links)]))
+            rows.append((dateformat.format(month.first, _("Y年n月")), [*map(LinkedFigure, heads, counts, links)]))
         description = _("每月受理、办结、解决的数量；数字见下方数据表")
         chart = render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2])
         return {"chart": chart, "heads": heads, "rows": rows}
@@ -143,7 +143,7 @@ class Panels:
         """Return the table row of one community or category, or of the total."""
         opened = self.found.list_monthly_counts("opened", group)
         numbers = [
-            Number(self.heads[0], opened[-1], self.links.build_figure_url("opened", self.month, group)),
+            LinkedFigure(self.heads[0], opened[-1], self.links.build_figure_url("opened", self.month, group)),
             self._build_state_figure("running", group, self.heads[1]),
             self._build_state_figure("late", group, self.heads[2]),
             *self._build_rates(group),
@@ -151,7 +151,7 @@ class Panels:
         sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)))
         return GroupRow(name, href, sparkline, numbers)
 
-    def build_late_units(self) -> list[Number]:
+    def build_late_units(self) -> list[LinkedFigure]:
         """Return the units with the most overdue matters; the rest share the last line."""
         units = self.found.late_units
         named = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
@@ -160,7 +160,7 @@ class Panels:
             parts.append((ngettext("其他 %(n)s 家", "其他 %(n)s 家", len(rest)) % {"n": len(rest)}, rest))
         counts = [sum(unit.n for unit in some) for _name, some in parts]
         return [
-            Number(
+            LinkedFigure(
                 name,
                 n,
                 self.links.build_state_url("late", units=[unit.uuid for unit in some]),
@@ -170,19 +170,22 @@ class Panels:
             for (name, some), n in zip(parts, counts, strict=True)
         ]
 
-    def build_pending(self) -> list[Number]:
+    def build_pending(self) -> list[LinkedFigure]:
         """Return the counts of voices and matters that await a decision."""
         pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
         meets = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within("meetings", self.place)
         states = [state for state in PENDING if meets or state != "meeting"]
-        return [Number(WAITING, self.found.counts["waiting", TOTAL], pile), *map(self._build_state_figure, states)]
+        return [
+            LinkedFigure(WAITING, self.found.counts["waiting", TOTAL], pile),
+            *map(self._build_state_figure, states),
+        ]
 
-    def build_channels(self) -> list[Number]:
+    def build_channels(self) -> list[LinkedFigure]:
         """Return this month's voice counts by channel."""
         rows = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
         names, counted = STAFF_CHANNELS, self.found.count_channels()
         return [
-            Number(
+            LinkedFigure(
                 names.get(code, code),
                 n,
                 f"{rows}?{urlencode({'place': self.place, 'key': code})}",
@@ -192,7 +195,9 @@ class Panels:
         ]
 
 
-def build_export(found: Overview, head: Text, groups: Sequence[tuple[str, Text]]) -> Iterator[list[object]]:
+def list_overview_export_rows(
+    found: Overview, head: Text, groups: Sequence[tuple[str, Text]]
+) -> Iterator[list[object]]:
     """Yield the overview's table as spreadsheet rows, each rate with the two counts behind it."""
     days = f"{found.period.first_day}–{found.period.last_day}"
     rates = ("应办结", "按时办结", "按时办结率", "有评价", "居民确认解决", "解决率", "未评价")

@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.queries.brief import Attempt, Counted, Event
-from mulin.apps.reports.queries.brief_sentences import sentences
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.reports.queries.brief import Attempt, BriefEvidence, TimelineEvent
+from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.exports import NOBODY
 from mulin.core.language import format_short_date, is_english_active
 from mulin.core.pdf_response import render_pdf_response
@@ -22,25 +22,25 @@ from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
-QUOTED, QUOTES = 300, 8  # signs in a quotation; how many
+MAX_QUOTE_LENGTH, QUOTES = 300, 8  # signs in a quotation; how many
 EVENTS = 24
 
 
-def _full_day(day: date) -> str:
+def _format_full_date(day: date) -> str:
     return dateformat.format(day, _("Y年n月j日"))
 
 
-def _result(result: str) -> str:
+def _describe_round_result(result: str) -> str:
     return {
-        Result.SOLVED: _("反映人说解决了"),
-        Result.NOT_SOLVED: _("反映人说没有解决"),
-        Result.EXPLAINED: _("说明了办不了"),
-        Result.UNJUDGED: _("没有人来评"),
-        Result.AGAIN: _("后来又坏了"),
-    }.get(Result(result), _("还在办"))
+        RoundResult.SOLVED: _("反映人说解决了"),
+        RoundResult.NOT_SOLVED: _("反映人说没有解决"),
+        RoundResult.EXPLAINED: _("说明了办不了"),
+        RoundResult.UNJUDGED: _("没有人来评"),
+        RoundResult.AGAIN: _("后来又坏了"),
+    }.get(RoundResult(result), _("还在办"))
 
 
-def _event(event: Event) -> str:
+def _describe_timeline_event(event: TimelineEvent) -> str:
     number = event.matter.thread.number
     if event.what == "heard":
         return _("第一次有人说起（%(number)s）") % {"number": number}
@@ -49,13 +49,13 @@ def _event(event: Event) -> str:
         return _("答应办：%(what)s（%(number)s）") % said
     if event.what == "delivered":
         return _("办完了：%(what)s（%(number)s）") % said
-    return _("%(what)s（%(number)s）") % {"what": _result(event.text), "number": number}
+    return _("%(what)s（%(number)s）") % {"what": _describe_round_result(event.text), "number": number}
 
 
-def _attempt(attempt: Attempt) -> str:
+def _describe_attempt(attempt: Attempt) -> str:
     promise = attempt.promise
     if promise is None:
-        return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _result(attempt.result)}
+        return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _describe_round_result(attempt.result)}
     if promise.delivered_at:
         done = _("%(day)s办完") % {"day": format_short_date(to_local_date(promise.delivered_at))}
     else:
@@ -65,72 +65,77 @@ def _attempt(attempt: Attempt) -> str:
         "what": promise.what,
         "days": promise.days,
         "done": done,
-        "result": _("等反映人评") if attempt.asked else _result(attempt.result),
+        "result": _("等反映人评") if attempt.asked else _describe_round_result(attempt.result),
     }
 
 
-def _shortened(words: str) -> str:
+def _truncate_quote(words: str) -> str:
     words = " ".join(words.split())
-    return words if len(words) <= QUOTED else words[:QUOTED] + "……"
+    return words if len(words) <= MAX_QUOTE_LENGTH else words[:MAX_QUOTE_LENGTH] + "……"
 
 
-def _times(n: int) -> str:
+def _format_voice_count(n: int) -> str:
     return ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}
 
 
-def _sections(brief: Brief, found: Counted) -> Iterator[typeset.Section]:
+def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typeset.Section]:
     homes = {path: name for path, name, _n in found.places}
 
     def where(path: str) -> str:
         return next((name for home, name in homes.items() if path.startswith(home)), "")
 
-    yield typeset.Section(_("有多少"), "figures", [[one.figure, one.words] for one in sentences(brief, found)])
+    yield typeset.Section(
+        _("有多少"), "figures", [[one.figure, one.words] for one in build_brief_sentences(brief, found)]
+    )
     if found.places:
         yield typeset.Section(_("在哪里（件）"), "bars", [[name, str(n)] for _path, name, n in found.places])
     if found.months:
         rows = [[dateformat.format(month.first, _("Y年n月")), str(n)] for month, n in found.months]
         yield typeset.Section(_("哪个月有人说（次）"), "bars", rows)
     if found.events:
-        rows = [[_full_day(event.day), _event(event)] for event in found.events[:EVENTS]]
+        rows = [[_format_full_date(event.day), _describe_timeline_event(event)] for event in found.events[:EVENTS]]
         yield typeset.Section(_("一步一步"), "events", rows)
     if found.tried:
-        rows = [[one.matter.title, "\n".join(map(_attempt, one.attempts))] for one in found.tried]
+        rows = [[one.matter.title, "\n".join(map(_describe_attempt, one.attempts))] for one in found.tried]
         yield typeset.Section(_("试过什么"), "tried", rows)
     if found.quotes:
         rows = [
             [
-                _shortened(voice.words.text),
-                f"{voice.get_channel_display()} · {_full_day(to_local_date(voice.heard_at))} · {voice.thread.number}",
+                _truncate_quote(voice.words.text),
+                f"{voice.get_channel_display()} · {_format_full_date(to_local_date(voice.heard_at))} · {voice.thread.number}",
             ]
             for voice in found.quotes[:QUOTES]
         ]
         yield typeset.Section(_("他们自己说的"), "quotes", rows, note=_("本人同意公开的话。"))
-    rows = [[row.thread.number, row.title, where(row.place_path), _times(row.voice_count)] for row in found.matters]
+    rows = [
+        [row.thread.number, row.title, where(row.place_path), _format_voice_count(row.voice_count)]
+        for row in found.matters
+    ]
     if rows:
         yield typeset.Section(_("根据是这些事"), "matters", rows)
 
 
-def _standing(brief: Brief) -> str:
+def _format_status_line(brief: Brief) -> str:
     said = [brief.place.title]
     if brief.published_at:
-        said.append(_("%(day)s公布") % {"day": _full_day(to_local_date(brief.published_at))})
+        said.append(_("%(day)s公布") % {"day": _format_full_date(to_local_date(brief.published_at))})
     return " · ".join([*said, str(brief.get_state_display())])
 
 
-def printed(brief: Brief, found: Counted, *, link: str, now: datetime) -> typeset.Brief:
+def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: datetime) -> typeset.Brief:
     """Build the typesetter's input for a printed brief."""
     asked = {"asked": brief.asked}
-    answered = asked | {"day": _full_day(brief.answered_on)} if brief.answered_on else {}
+    answered = asked | {"day": _format_full_date(brief.answered_on)} if brief.answered_on else {}
     return typeset.Brief(
         kind=pgettext("brief", "建议"),
         number=brief.thread.number,
         title=brief.title,
-        standing=_standing(brief),
+        standing=_format_status_line(brief),
         asked=_("请%(asked)s办") % asked,
         ask=brief.ask,
         answered=_("%(asked)s %(day)s答复") % answered if answered else "",
         answer=brief.answer,
-        sections=[*_sections(brief, found)],
+        sections=[*_build_brief_sections(brief, found)],
         scan=_("扫码看每个数后面的事"),
         proof=_("数字是从台账里算出来的。公布时台账的指纹是 %(head)s，这份建议的指纹是 %(digest)s。")
         % {"head": brief.head[:12], "digest": brief.digest[:12]},
@@ -142,9 +147,9 @@ def printed(brief: Brief, found: Counted, *, link: str, now: datetime) -> typese
     )
 
 
-def brief_pdf(request: HttpRequest, brief: Brief, found: Counted, *, now: datetime) -> HttpResponse:
+def render_brief_pdf(request: HttpRequest, brief: Brief, found: BriefEvidence, *, now: datetime) -> HttpResponse:
     """Return a brief as an A4 PDF response."""
     number = brief.thread.number
     link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
-    piece = printed(brief, found, link=link, now=now)
+    piece = build_brief_document(brief, found, link=link, now=now)
     return render_pdf_response("brief", piece, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)

@@ -38,6 +38,6 @@ class TopicPolicy:
         return verb == "read" and viewer.can("matter.steer", row.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Brief, BriefPolicy())
     gate.register(Topic, TopicPolicy())

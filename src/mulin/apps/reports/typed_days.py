@@ -21,7 +21,7 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 
 
-def _follow(brief: Brief, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _on_answer_date_corrected(brief: Brief, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     answered = next(line for line in writer.list_thread_entries(brief.thread) if line.verb == "brief_answered")
     brief.answered_on = date.fromisoformat(answered.payload["on"])
     published = to_local_date(brief.published_at or writer.now)
@@ -36,7 +36,7 @@ register(
         list_days=lambda brief: list_entry_dates(
             load_thread_entries(brief.thread), {"brief_answered": ("on", _("答复日期"))}
         ),
-        follow=_follow,
+        follow=_on_answer_date_corrected,
         thread=attrgetter("thread"),
     ),
 )

@@ -18,13 +18,13 @@ from django.utils.translation import npgettext
 from mulin.apps.reports import paper
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries import brief as evidence
-from mulin.apps.reports.queries.brief_sentences import sentences
+from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.rates import PARTS
-from mulin.apps.voice.queries.step import step
-from mulin.apps.voice.rules.rates import Which
-from mulin.apps.voice.views.rates import asked_month, month_name
+from mulin.apps.voice.queries.step import get_public_status
+from mulin.apps.voice.rules.rates import RateKind
+from mulin.apps.voice.views.rates import format_month_name, parse_month_parameter
 from mulin.core import gate
 from mulin.core.bars import render_bar_list
 from mulin.core.pages import Request, declare_page_access
@@ -47,10 +47,10 @@ NAMES: dict[str, str | Promise] = {
     "unjudged": _("没有人来评的"),
     "running": _("还在办的"),
 }
-RATES: dict[Which, str | Promise] = {
-    Which.ANSWERED: _("按时答复"),
-    Which.SOLVED: _("解决"),
-    Which.SATISFIED: _("满意"),
+RATES: dict[RateKind, str | Promise] = {
+    RateKind.ANSWERED: _("按时答复"),
+    RateKind.SOLVED: _("解决"),
+    RateKind.SATISFIED: _("满意"),
 }
 PART_NAMES: dict[str, str | Promise] = {
     "good": _("算数的"),
@@ -61,16 +61,16 @@ PART_NAMES: dict[str, str | Promise] = {
 FORMS = {Matter: "matter", Voice: "voice", Commitment: "promise", Round: "round"}
 
 
-def _one(request: Request, number: str, purpose: str = "read") -> Brief:
+def _get_brief_or_404(request: Request, number: str, purpose: str = "read") -> Brief:
     viewer = request.viewer
     return gate.get_visible_or_404(
         Brief.objects.select_related("thread", "place"), viewer, purpose, thread__number=number
     )
 
 
-def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
+def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     """Return the template context for a brief's evidence; a draft's figures have no links."""
-    found = evidence.counted(brief, now=now)
+    found = evidence.compute_brief_evidence(brief, now=now)
     published = brief.state != Brief.State.DRAFT
 
     def rows_of(what: str, **narrow: str | int) -> str:
@@ -83,8 +83,8 @@ def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
     return {
         "brief": brief,
         "counted": found,
-        "matters": [(row, step(row.phase, row.outcome)) for row in found.matters],
-        "sentences": sentences(brief, found),
+        "matters": [(row, get_public_status(row.phase, row.outcome)) for row in found.matters],
+        "sentences": build_brief_sentences(brief, found),
         "places": render_bar_list(
             ((name, n, rows_of("matters", place=path)) for path, name, n in found.places),
             lambda n: npgettext("数字后面", "件", "件", n),
@@ -94,7 +94,7 @@ def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
             lambda n: npgettext("数字后面", "件", "件", n),
         ),
         "months": render_bar_list(
-            ((month_name(month.number), n, rows_of("voices", month=month.number)) for month, n in found.months),
+            ((format_month_name(month.number), n, rows_of("voices", month=month.number)) for month, n in found.months),
             lambda n: npgettext("数字后面", "次", "次", n),
         ),
         "published": published,
@@ -103,37 +103,39 @@ def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
 
 
 @declare_page_access(everybody=True)
-def brief_list(request: Request) -> HttpResponse:
+def list_published_briefs(request: Request) -> HttpResponse:
     viewer = request.viewer
-    shown = Paginator(evidence.briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(evidence.list_visible_briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
     return render(request, "reports/brief_list.html", {"page": shown})
 
 
 @declare_page_access(everybody=True)
-def brief(request: Request, number: str) -> HttpResponse:
+def show_public_brief(request: Request, number: str) -> HttpResponse:
     """Show a published brief: its request, addressee, evidence, past attempts and answer."""
-    return render(request, "reports/brief.html", facts(_one(request, number), now=timezone.now()))
+    return render(
+        request, "reports/brief.html", build_brief_context(_get_brief_or_404(request, number), now=timezone.now())
+    )
 
 
 @declare_page_access(everybody=True)
-def rows(request: Request, number: str, what: str) -> HttpResponse:
+def show_brief_figure_rows(request: Request, number: str, what: str) -> HttpResponse:
     """List the rows that one figure of a brief counts now, optionally for a place, category or month."""
-    one = _one(request, number)
+    one = _get_brief_or_404(request, number)
     which, _dash, part = what.partition("-")
     get = request.GET
     place, category = clean_public_place_path(get.get("place", "")), get.get("category", "")[:40].replace("\x00", "")
-    month = asked_month(get.get("month", ""))
-    if which in {*Which} and part in PARTS:
-        found = evidence.rate_rows(one, Which(which), part, now=timezone.now())
-        title = f"{RATES[Which(which)]} · {PART_NAMES[part]}"
+    month = parse_month_parameter(get.get("month", ""))
+    if which in {*RateKind} and part in PARTS:
+        found = evidence.list_brief_rate_rounds(one, RateKind(which), part, now=timezone.now())
+        title = f"{RATES[RateKind(which)]} · {PART_NAMES[part]}"
     elif what in NAMES:
-        found = evidence.rows(one, what, place=place, category=category, month=month)
+        found = evidence.list_brief_figure_rows(one, what, place=place, category=category, month=month)
         title = str(NAMES[what])
     else:
         raise Http404
     of_what = [community.title for community in list_communities().filter(path=place)] if place else []
-    of_what += [categories.name(category)] if category else []
-    of_what += [month_name(month)] if month else []
+    of_what += [categories.get_category_name(category)] if category else []
+    of_what += [format_month_name(month)] if month else []
     context = {
         "brief": one,
         "page": Paginator(found, ROWS).get_page(get.get("page")),
@@ -145,8 +147,8 @@ def rows(request: Request, number: str, what: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def brief_pdf(request: Request, number: str) -> HttpResponse:
+def download_brief_pdf(request: Request, number: str) -> HttpResponse:
     """Return a brief as a PDF, with only the quotations that are still public today."""
-    one = _one(request, number, "print")
+    one = _get_brief_or_404(request, number, "print")
     now = timezone.now()
-    return paper.brief_pdf(request, one, evidence.counted(one, now=now), now=now)
+    return paper.render_brief_pdf(request, one, evidence.compute_brief_evidence(one, now=now), now=now)

@@ -15,9 +15,9 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions.waiting import WATCH
-from mulin.apps.sharing.models import LIVE, WAITING, Copy, Item, Kind, Loan, Station
-from mulin.apps.sharing.queries.stations import VERB
-from mulin.apps.sharing.rules.terms import kept_span, span, spare
+from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION
+from mulin.apps.sharing.rules.terms import count_spare_copies, get_blocked_span, get_requested_span
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.news import format_chinese_date
 from mulin.core.notifications import watching
@@ -32,16 +32,18 @@ from mulin.core.records.days import end_of_day, to_local_date
 State = Loan.State
 DAY = timedelta(days=1)
 GRACE = timedelta(days=3)  # a book that is later than this worries whoever waits for it
-WARNED = 2  # working days before her first day, from which a late borrower endangers it
+WARNING_WORKING_DAYS = 2  # working days before her first day, from which a late borrower endangers it
 VOLUNTEERS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # other groups have staff
 
 
-def _say(text: str, news: str, title: str) -> MessageWording:
+def _build_wording(text: str, news: str, title: str) -> MessageWording:
     return MessageWording(text, ShortMessage(news, title=title))
 
 
 def _list_borrowers(station: Station) -> list[Person]:
-    return list(Person.with_guests.filter(pk__in=Loan.objects.filter(station=station, state__in=LIVE).values("person")))
+    return list(
+        Person.with_guests.filter(pk__in=Loan.objects.filter(station=station, state__in=OPEN_STATES).values("person"))
+    )
 
 
 def _has_keeper(group: Group, offices: Sequence[Office], on: date) -> bool:
@@ -53,9 +55,9 @@ def _has_keeper(group: Group, offices: Sequence[Office], on: date) -> bool:
     return any(not (one.person and one.person.left_on) for one in held)
 
 
-def _list_stations(today: date) -> Iterator[Arrangement]:
+def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
     live = (
-        Loan.objects.filter(state__in=LIVE)
+        Loan.objects.filter(state__in=OPEN_STATES)
         .values_list("station")
         .annotate(Count("series", distinct=True), Min("due_on"))
     )
@@ -71,10 +73,10 @@ def _list_stations(today: date) -> Iterator[Arrangement]:
         text = f"{name}停用了。借着的、留好的都请先别去，怎么还、怎么拿，请打电话问社区。"
         obstacle = None
         if is_permanently_closed(station.facility, today):
-            obstacle = Obstacle(Cause.STATION_CLOSED, _say(text, "停用了，借还请先打电话问社区", name))
+            obstacle = Obstacle(Cause.STATION_CLOSED, _build_wording(text, "停用了，借还请先打电话问社区", name))
         elif not _has_keeper(station.group, own, today + DAY):
             text = f"{name}眼下没有人值守。去借、去还以前，请先打电话问社区。"
-            obstacle = Obstacle(Cause.NO_KEEPER, _say(text, "没有人值守，去以前请先打电话", name))
+            obstacle = Obstacle(Cause.NO_KEEPER, _build_wording(text, "没有人值守，去以前请先打电话", name))
         yield Arrangement(
             key=f"station/{station.uuid}",
             title=name,
@@ -88,13 +90,13 @@ def _list_stations(today: date) -> Iterator[Arrangement]:
             rests_on={(Facility, station.facility_id), (Group, station.group_id), *((Office, one.pk) for one in own)},
             obstacle=obstacle,
             people=partial(_list_borrowers, station),
-            all_clear=_say(f"{name}照常开了，可以去借、去还。", "照常开了，可以去借还", name),
+            all_clear=_build_wording(f"{name}照常开了，可以去借、去还。", "照常开了，可以去借还", name),
             link=reverse("sharing:mine"),
         )
 
 
 @dataclass
-class _Shelf:
+class _ItemStock:
     """An item that somebody is waiting for, with its copies and its open loans in request order."""
 
     item: Item
@@ -107,18 +109,18 @@ class _Shelf:
         return [loan for loan in self.loans if loan.state == State.OUT]
 
 
-def _load_shelves() -> list[_Shelf]:
-    wanted = Loan.objects.filter(state__in=WAITING).values("item")
-    rows = Loan.objects.filter(item__in=wanted, state__in=LIVE).order_by("asked_at", "pk")
-    shelves: dict[int, _Shelf] = {}
+def _load_requested_items() -> list[_ItemStock]:
+    wanted = Loan.objects.filter(state__in=WAITING_STATES).values("item")
+    rows = Loan.objects.filter(item__in=wanted, state__in=OPEN_STATES).order_by("asked_at", "pk")
+    shelves: dict[int, _ItemStock] = {}
     for loan in rows.select_related("item__facility", "person", "station__facility"):
-        shelves.setdefault(loan.item_id, _Shelf(loan.item)).loans.append(loan)
+        shelves.setdefault(loan.item_id, _ItemStock(loan.item)).loans.append(loan)
     for one in Copy.objects.filter(item__in=shelves).select_related("station__facility", "box").order_by("pk"):
         shelves[one.item_id].copies.append(one)
     return list(shelves.values())
 
 
-def _build(
+def _build_loan_arrangement(
     loan: Loan, title: str, on: date, obstacle: Obstacle | None, all_clear: MessageWording | None, *, today: date
 ) -> Arrangement:
     closed = is_permanently_closed(loan.station.facility, today)  # then the station's own arrangement says all
@@ -137,13 +139,13 @@ def _build(
     )
 
 
-def _find_book_obstacle(shelf: _Shelf, loan: Loan, place: int, today: date) -> Obstacle | None:
+def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) -> Obstacle | None:
     """Return what keeps a book from the reader at position `place`, from 0, in her station's queue."""
     station, due = loan.station.facility.name, {one.copy_id: one.due_on for one in shelf.out}
     usable = [one for one in shelf.copies if one.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable:
         text = f"您在{station}等的书坏了、丢了或者不再外借，眼下借不到。再有了就给您留着。"
-        return Obstacle(Cause.NO_COPY, _say(text, "您等的书眼下借不到了", station))
+        return Obstacle(Cause.NO_COPY, _build_wording(text, "您等的书眼下借不到了", station))
     if any(one.state == Copy.State.TRAVELLING and one.box and one.box.target_id == loan.station_id for one in usable):
         return None
     here = [one for one in usable if one.station_id == loan.station_id and one.state == Copy.State.KEPT]
@@ -159,14 +161,14 @@ def _find_book_obstacle(shelf: _Shelf, loan: Loan, place: int, today: date) -> O
         )
     if not here:
         text = f"您等的书眼下不在{station}，社区会设法调回来，到了给您留着。"
-        return Obstacle(Cause.ELSEWHERE, _say(text, "您等的书在别处，到了就留着", station))
+        return Obstacle(Cause.ELSEWHERE, _build_wording(text, "您等的书在别处，到了就留着", station))
     if place == 0 and all(due.get(one.pk, today) + GRACE < today for one in here):
         text = f"您在{station}等的书，上一位过了日子还没有还，社区在催。还回来就给您留着。"
-        return Obstacle(Cause.NOT_BACK, _say(text, "您等的书还没有还回来，在催", station))
+        return Obstacle(Cause.NOT_BACK, _build_wording(text, "您等的书还没有还回来，在催", station))
     return None
 
 
-def _list_readers(shelf: _Shelf, today: date) -> Iterator[Arrangement]:
+def _list_book_arrangements(shelf: _ItemStock, today: date) -> Iterator[Arrangement]:
     """Yield an arrangement for each reader waiting for a book; it names the station, never the book."""
     queue = Counter[int]()
     for loan in shelf.loans:
@@ -174,31 +176,36 @@ def _list_readers(shelf: _Shelf, today: date) -> Iterator[Arrangement]:
         if loan.state == State.ASKED:
             obstacle = _find_book_obstacle(shelf, loan, queue[loan.station_id], today)
             queue[loan.station_id] += 1
-            all_clear = _say(f"您在{station}等的书有着落了，轮到您就留着。", "您等的书有着落了", station)
-            yield replace(_build(loan, station, loan.due_on, obstacle, all_clear, today=today), detail=_("排队中"))
+            all_clear = _build_wording(f"您在{station}等的书有着落了，轮到您就留着。", "您等的书有着落了", station)
+            yield replace(
+                _build_loan_arrangement(loan, station, loan.due_on, obstacle, all_clear, today=today),
+                detail=_("排队中"),
+            )
         elif loan.state == State.READY:
             obstacle = Obstacle(Cause.NOT_BROUGHT) if loan.to_door and loan.due_on < today else None
-            yield replace(_build(loan, station, loan.due_on, obstacle, None, today=today), detail=_("待取书"))
+            yield replace(
+                _build_loan_arrangement(loan, station, loan.due_on, obstacle, None, today=today), detail=_("待取书")
+            )
 
 
 def _find_thing_obstacle(
-    shelf: _Shelf, loan: Loan, ahead: list[Loan], now: datetime, open_days: OpenDays
+    shelf: _ItemStock, loan: Loan, ahead: list[Loan], now: datetime, open_days: OpenDays
 ) -> Obstacle | None:
     """Return what prevents an approved reservation of a thing; those `ahead` asked earlier and go first."""
     title, station, today = shelf.item.title, loan.station.facility.name, to_local_date(now)
-    stock, first = sum(one.state == Copy.State.KEPT for one in shelf.copies), to_local_date(span(loan)[0])
-    if spare(stock, ahead, *kept_span(loan), now) <= 0:
+    stock, first = sum(one.state == Copy.State.KEPT for one in shelf.copies), to_local_date(get_requested_span(loan)[0])
+    if count_spare_copies(stock, ahead, *get_blocked_span(loan), now) <= 0:
         text = f"给您留的“{title}”坏了、丢了或者不再外借，怕是借不成。先别白跑，来以前请打电话问{station}。"
-        return Obstacle(Cause.NO_COPY, _say(text, "怕是借不成，来以前请先打电话", title))
+        return Obstacle(Cause.NO_COPY, _build_wording(text, "怕是借不成，来以前请先打电话", title))
     out = [clone(one) for one in shelf.out if one.person_id != loan.person_id]
     for one in out:
         if one.due_on < today:  # nobody knows when it will come
-            one.due_on = open_days.calendar.add_working_days(today, WARNED)
+            one.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
             one.ends_at = end_of_day(one.due_on)
-    if spare(stock, [*ahead, *out], *kept_span(loan), now) <= 0:
+    if count_spare_copies(stock, [*ahead, *out], *get_blocked_span(loan), now) <= 0:
         text = f"{format_chinese_date(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
         text += "先别白跑，来以前请打电话问一问。"
-        return Obstacle(Cause.NOT_BACK, _say(text, "别人还借着，来以前请先打电话", title))
+        return Obstacle(Cause.NOT_BACK, _build_wording(text, "别人还借着，来以前请先打电话", title))
     fetch_on = loan.fetch_on
     if (
         fetch_on
@@ -207,43 +214,51 @@ def _find_thing_obstacle(
         and not open_days.is_open_on(loan.station.facility, fetch_on)
     ):
         text = f"{station}到{format_chinese_date(first)}都不开门，给您留的“{title}”拿不了。请打电话另约。"
-        return Obstacle(Cause.STATION_SHUT, _say(text, "那天不开门，请打电话另约", title))
+        return Obstacle(Cause.STATION_SHUT, _build_wording(text, "那天不开门，请打电话另约", title))
     return None
 
 
-def _list_takers(shelf: _Shelf, now: datetime, open_days: OpenDays, history: HoursHistory) -> Iterator[Arrangement]:
+def _list_reservation_arrangements(
+    shelf: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
+) -> Iterator[Arrangement]:
     """Yield one arrangement for each approved request, with the first of its dates that cannot be kept."""
     room, title = shelf.item.facility, shelf.item.title
     ahead: list[Loan] = []
     requests: dict[object, tuple[Loan, Obstacle | None]] = {}
     for loan in shelf.loans:
-        if loan.state == State.READY and span(loan)[1] > now:
+        if loan.state == State.READY and get_requested_span(loan)[1] > now:
             obstacle = _find_thing_obstacle(shelf, loan, ahead, now, open_days)
             if obstacle is None or obstacle.cause != Cause.NO_COPY:
                 ahead.append(loan)
-            if obstacle is None and room and history.is_now_outside_hours(room, *span(loan), arranged_at=loan.asked_at):
+            if (
+                obstacle is None
+                and room
+                and history.is_now_outside_hours(room, *get_requested_span(loan), arranged_at=loan.asked_at)
+            ):
                 obstacle = watching.build_opening_hours_obstacle(title, room.name)
             if loan.series not in requests or (obstacle and not requests[loan.series][1]):
                 requests[loan.series] = loan, obstacle
     for loan, obstacle in requests.values():
-        all_clear = _say(f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title)
-        one = _build(loan, title, to_local_date(span(loan)[0]), obstacle, all_clear, today=to_local_date(now))
+        all_clear = _build_wording(f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title)
+        one = _build_loan_arrangement(
+            loan, title, to_local_date(get_requested_span(loan)[0]), obstacle, all_clear, today=to_local_date(now)
+        )
         places = {(Facility, loan.station.facility_id), (Facility, shelf.item.facility_id)}
         yield replace(one, detail=_("已预约"), rests_on={*one.rests_on, *places})
 
 
-def list_arrangements(now: datetime) -> Iterator[Arrangement]:
+def list_loan_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each station with open loans, each waiting reader and each approved request, with any obstacle."""
-    today, open_days, shelves = to_local_date(now), OpenDays(), _load_shelves()
+    today, open_days, shelves = to_local_date(now), OpenDays(), _load_requested_items()
     history = HoursHistory(shelf.item.facility_id for shelf in shelves if shelf.item.facility_id)
-    yield from _list_stations(today)
+    yield from _list_station_arrangements(today)
     for shelf in shelves:
-        if shelf.item.kind == Kind.BOOK:
-            yield from _list_readers(shelf, today)
+        if shelf.item.kind == ItemKind.BOOK:
+            yield from _list_book_arrangements(shelf, today)
         else:
-            yield from _list_takers(shelf, now, open_days, history)
+            yield from _list_reservation_arrangements(shelf, now, open_days, history)
 
 
-def register() -> None:
+def register_loan_watch() -> None:
     """Register the watch that detects obstacles to loans and reservations."""
-    watching.register(watching.ArrangementWatch(WATCH, _("处理受影响的借用"), VERB, list_arrangements))
+    watching.register(watching.ArrangementWatch(WATCH, _("处理受影响的借用"), LEND_PERMISSION, list_loan_arrangements))

@@ -8,7 +8,7 @@ from itertools import combinations
 
 from django.db.models import Exists, F, Max, Min, OuterRef, Q
 
-from mulin.apps.sharing.models import HOLDING, LIVE, Copy, Item, Kind, Loan
+from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Copy, Item, ItemKind, Loan
 from mulin.apps.sharing.queries.catalogue import is_taken
 from mulin.core.places import bookings
 from mulin.core.records import checks
@@ -17,30 +17,32 @@ from mulin.core.records.checks import Finding
 State = Loan.State
 
 
-def _loans() -> Iterator[int | Finding]:
-    book = Q(item__kind=Kind.BOOK)
+def _verify_loans() -> Iterator[int | Finding]:
+    book = Q(item__kind=ItemKind.BOOK)
     free = Copy.objects.filter(~is_taken, item=OuterRef("item"), station=OuterRef("station"), state=Copy.State.KEPT)
     wrong = {
         "借出或者留好了，却没有写是哪一件": Q(copy=None) & (Q(state=State.OUT) | (Q(state=State.READY) & book)),
         "借的那一件不是这个条目的": Q(copy__isnull=False) & ~Q(copy__item=F("item")),
-        "借着的那一件又记着丢了、剔除了或者在路上": Q(state__in=HOLDING, copy__isnull=False)
+        "借着的那一件又记着丢了、剔除了或者在路上": Q(state__in=HOLDING_STATES, copy__isnull=False)
         & ~Q(copy__state__in=(Copy.State.KEPT, Copy.State.BROKEN)),
         "架上有书，读者却还在等": Q(Exists(free), state=State.ASKED) & book,
-        "已经结束，却没有写哪天，不会忘掉是谁": Q(closed_at=None) & ~Q(state__in=LIVE),
+        "已经结束，却没有写哪天，不会忘掉是谁": Q(closed_at=None) & ~Q(state__in=OPEN_STATES),
     }
     for what, rows in wrong.items():
         yield from (Finding(str(uuid), what) for uuid in Loan.objects.filter(rows).values_list("uuid", flat=True))
-    held = Counter(Loan.objects.filter(state__in=HOLDING, copy__isnull=False).values_list("copy", "copy__barcode"))
+    held = Counter(
+        Loan.objects.filter(state__in=HOLDING_STATES, copy__isnull=False).values_list("copy", "copy__barcode")
+    )
     yield from (Finding(code, "同时给了两个人") for (_key, code), count in held.items() if count > 1)
     adrift = Copy.objects.filter(state=Copy.State.TRAVELLING, box__sent_at=None)
     yield from (Finding(code, "记着在路上，却不在送出的书箱里") for code in adrift.values_list("barcode", flat=True))
     yield Loan.objects.count()
 
 
-def _rooms() -> Iterator[int | Finding]:
+def _verify_room_bookings() -> Iterator[int | Finding]:
     """Report room bookings that clash with a loan; other clashes are ignored, as meetings may be entered late."""
     names = dict(Item.objects.exclude(facility=None).values_list("facility", "title"))
-    lent = Loan.objects.filter(item__kind=Kind.ROOM, state__in=HOLDING)
+    lent = Loan.objects.filter(item__kind=ItemKind.ROOM, state__in=HOLDING_STATES)
     ours = {str(uuid) for uuid in lent.values_list("uuid", flat=True)}
     if ours:
         for room, taken in bookings.group_bookings_by_room(
@@ -55,6 +57,6 @@ def _rooms() -> Iterator[int | Finding]:
     yield len(names)
 
 
-def register() -> None:
-    checks.register(checks.Check("借用", Loan.objects.count, _loans))
-    checks.register(checks.Check("借出的场地", Item.objects.exclude(facility=None).count, _rooms))
+def register_checks() -> None:
+    checks.register(checks.Check("借用", Loan.objects.count, _verify_loans))
+    checks.register(checks.Check("借出的场地", Item.objects.exclude(facility=None).count, _verify_room_bookings))

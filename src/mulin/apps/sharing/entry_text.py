@@ -10,8 +10,8 @@ from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
-NAMED = {"name": FACILITY_NAMES, "source": FACILITY_NAMES, "target": FACILITY_NAMES, "group": NAMES}
-TELL = {
+TRANSLATED_NAMES = {"name": FACILITY_NAMES, "source": FACILITY_NAMES, "target": FACILITY_NAMES, "group": NAMES}
+ENTRY_TEXTS = {
     "station_kept": _("%(name)s可以借东西，由%(group)s管"),
     "lending_ruled": _("定了借用的规矩：一次最多 %(most)s 件，%(days)s 天"),
     "thing_photographed": _("%(name)s拍了一件东西"),
@@ -22,11 +22,13 @@ TELL = {
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_station_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence for one register entry of a lending station."""
-    names = {key: known.translate_name(line.payload[key]) for key, known in NAMED.items() if key in line.payload}
-    return str(TELL[line.verb]) % {**line.payload, **names}, ""
+    names = {
+        key: known.translate_name(line.payload[key]) for key, known in TRANSLATED_NAMES.items() if key in line.payload
+    }
+    return str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names}, ""
 
 
-def register() -> None:
-    entry_text.register((KIND,), tell)
+def register_entry_text() -> None:
+    entry_text.register((KIND,), describe_station_entry)

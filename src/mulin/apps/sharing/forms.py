@@ -10,9 +10,9 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions import boxes
-from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, Facts
-from mulin.apps.sharing.actions.reserving import MOST_WEEKS, Wish
-from mulin.apps.sharing.models import Copy, Item, Kind
+from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, ItemDetails
+from mulin.apps.sharing.actions.reserving import MOST_WEEKS, RequestedPeriod
+from mulin.apps.sharing.models import Copy, Item, ItemKind
 from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import classes, codes
 from mulin.core.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
@@ -27,15 +27,15 @@ COPY_STATES = {
     Copy.State.LOST: _("已遗失"),
     Copy.State.WITHDRAWN: _("已剔除"),
 }
-_SCANNED = {"autofocus": True, "autocomplete": "off", "autocapitalize": "off", "spellcheck": "false"}
+_SCANNER_ATTRS = {"autofocus": True, "autocomplete": "off", "autocapitalize": "off", "spellcheck": "false"}
 
 
-def _checked(read: Callable[[Any], Any], value: Any) -> Any:
+def _parse_or_invalidate(read: Callable[[Any], Any], value: Any) -> Any:
     with refusal_as_validation_error():
         return read(value)
 
 
-class Words(forms.CharField):
+class ParsedTextField(forms.CharField):
     """A one-line text field, optional by default, whose value is parsed by a function that may refuse it."""
 
     def __init__(self, label: Any, most: int, read: Callable[[str], Any] = collapse_whitespace, **kwargs: Any) -> None:
@@ -44,10 +44,10 @@ class Words(forms.CharField):
 
     def clean(self, value: Any) -> Any:
         """Return the parsed value, turning a refusal into a validation error."""
-        return _checked(self.read, super().clean(value))
+        return _parse_or_invalidate(self.read, super().clean(value))
 
 
-class Photo(forms.FileField):
+class PhotoField(forms.FileField):
     """An optional field for a photo's bytes; with `camera` a phone takes it at once, in full detail."""
 
     def __init__(self, label: Any, *, camera: bool = False) -> None:
@@ -60,7 +60,7 @@ class Photo(forms.FileField):
         return bytes(file.read(BYTES + 1)) if file else b""
 
 
-class Choosing(forms.Form):
+class QuerysetChoiceForm(forms.Form):
     """A base form whose model choice fields are given their querysets by the view."""
 
     def set_queryset(self, name: str, rows: QuerySet[Any] | None) -> None:
@@ -71,15 +71,15 @@ class Choosing(forms.Form):
             self.fields[name].queryset = rows  # type: ignore[attr-defined]
 
 
-def _row(label: Any, empty: Any = CHOOSE, *, required: bool = True) -> forms.ModelChoiceField[Any]:
+def _build_uuid_choice_field(label: Any, empty: Any = CHOOSE, *, required: bool = True) -> forms.ModelChoiceField[Any]:
     return forms.ModelChoiceField(None, label=label, empty_label=empty, required=required, to_field_name="uuid")
 
 
 class ScanForm(forms.Form):
     """The form for scanned or typed codes, or a photo of them; the cleaned data has the list `scans`."""
 
-    code = Words(_("扫描卡号或条码"), 2000, widget=forms.TextInput(attrs=_SCANNED))
-    photo = Photo(_("没有扫码枪？拍条码"), camera=True)
+    code = ParsedTextField(_("扫描卡号或条码"), 2000, widget=forms.TextInput(attrs=_SCANNER_ATTRS))
+    photo = PhotoField(_("没有扫码枪？拍条码"), camera=True)
 
     def __init__(self, *args: Any, label: Any = "", **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -87,44 +87,48 @@ class ScanForm(forms.Form):
 
     def split_input(self, text: str) -> list[str]:
         """Split the typed text into individual scans."""
-        return scanning.scans(text)
+        return scanning.split_scans(text)
 
     def clean(self) -> dict[str, Any]:
         """Add `scans` to the cleaned data: first the typed codes, then those read from the photo."""
         data = super().clean() or {}
         scans = self.split_input(data.get("code", "")) + (
-            _checked(scanning.on_photo, data["photo"]) if data.get("photo") else []
+            _parse_or_invalidate(scanning.read_barcodes_from_photo, data["photo"]) if data.get("photo") else []
         )
         if len(scans) > MOST_SCANS:
             raise forms.ValidationError(_("一次最多 300 个条码，请分几次存。"))
         return data | {"scans": scans}
 
 
-class ShelfForm(ScanForm):
+class BulkScanForm(ScanForm):
     """The form for many scans at once, one per line, so that the scanner's Enter does not submit it."""
 
-    code = Words(_("一本接一本扫，一行一个"), 20_000, str, widget=forms.Textarea(attrs={**_SCANNED, "rows": 6}))
+    code = ParsedTextField(
+        _("一本接一本扫，一行一个"), 20_000, str, widget=forms.Textarea(attrs={**_SCANNER_ATTRS, "rows": 6})
+    )
 
     def split_input(self, text: str) -> list[str]:
         """Split every line of the typed text into individual scans."""
-        return [scan for line in text.splitlines() for scan in scanning.scans(line)]
+        return [scan for line in text.splitlines() for scan in scanning.split_scans(line)]
 
 
-class ItemForm(Choosing):
+class ItemForm(QuerysetChoiceForm):
     """The form for a book's or thing's catalogue details; a new item also takes a barcode and a quantity."""
 
     key = TokenField(required=False)
-    kind = forms.ChoiceField(label=_("类别"), choices=Kind.choices[1:])
-    title = Words(_("名称"), 200, codes.title, required=True)
-    author = Words(_("作者"), 120)
-    publisher = Words(_("出版社"), 120)
-    year = Words(_("出版年"), 20, codes.year)
-    call_number = Words(_("分类或索书号"), 60, classes.call_number, widget=forms.TextInput(attrs={"list": "classes"}))
-    isbn = Words(_("书号（ISBN）"), 40, codes.need_isbn)
-    about = Words(_("说明"), 300, help_text=_("大家都看得到：多大、怎么用、要注意什么"))
-    facility = _row(_("对应的场地设施"), _("不是场地"), required=False)
-    picture = Photo(_("照片（不要拍到人）"))
-    barcode = Words(_("原有条码"), 60, codes.barcode, help_text=_("空着就给一个新的，过后打印标签"))
+    kind = forms.ChoiceField(label=_("类别"), choices=ItemKind.choices[1:])
+    title = ParsedTextField(_("名称"), 200, codes.normalize_book_title, required=True)
+    author = ParsedTextField(_("作者"), 120)
+    publisher = ParsedTextField(_("出版社"), 120)
+    year = ParsedTextField(_("出版年"), 20, codes.parse_publication_year)
+    call_number = ParsedTextField(
+        _("分类或索书号"), 60, classes.parse_call_number, widget=forms.TextInput(attrs={"list": "classes"})
+    )
+    isbn = ParsedTextField(_("书号（ISBN）"), 40, codes.require_valid_isbn)
+    about = ParsedTextField(_("说明"), 300, help_text=_("大家都看得到：多大、怎么用、要注意什么"))
+    facility = _build_uuid_choice_field(_("对应的场地设施"), _("不是场地"), required=False)
+    picture = PhotoField(_("照片（不要拍到人）"))
+    barcode = ParsedTextField(_("原有条码"), 60, codes.parse_barcode, help_text=_("空着就给一个新的，过后打印标签"))
     count = WholeNumberField(label=_("数量"), initial=1, min_value=1, max_value=MOST_COPIES)
 
     def __init__(self, *args: Any, book: bool, rooms: QuerySet[Any] | None = None, new: bool, **kwargs: Any) -> None:
@@ -140,28 +144,28 @@ class ItemForm(Choosing):
 
     def facts(self) -> dict[str, Any]:
         """Return the cleaned values that are catalogue details of the item."""
-        return {name: value for name, value in self.cleaned_data.items() if name in Facts.__dataclass_fields__}
+        return {name: value for name, value in self.cleaned_data.items() if name in ItemDetails.__dataclass_fields__}
 
 
-class CopyForm(Choosing):
+class CopyForm(QuerysetChoiceForm):
     """The form for changing one copy's state or barcode."""
 
-    copy = _row(_("条码"), None)
+    copy = _build_uuid_choice_field(_("条码"), None)
     state = forms.ChoiceField(
         label=_("馆藏状态"),
         choices=[("", _("不变")), *(one for one in COPY_STATES.items() if one[0] != "travelling")],
         required=False,
     )
-    barcode = Words(_("新条码"), 60, codes.barcode)
+    barcode = ParsedTextField(_("新条码"), 60, codes.parse_barcode)
     relabel = forms.BooleanField(label=_("自动生成新条码"), required=False)
 
 
-class AskForm(Choosing):
+class LoanRequestForm(QuerysetChoiceForm):
     """The form for requesting a book at a station, or a thing for some days; a keeper names the borrower."""
 
     key = TokenField(required=False)
-    reader = Words(_("替谁借"), 300, help_text=_("扫邻里卡，或者写姓名和门牌；自己借就空着"))
-    station = _row(_("到哪里拿"), None)
+    reader = ParsedTextField(_("替谁借"), 300, help_text=_("扫邻里卡，或者写姓名和门牌；自己借就空着"))
+    station = _build_uuid_choice_field(_("到哪里拿"), None)
     to_door = forms.BooleanField(label=_("出门不方便，请邻居送上门"), required=False)
     first = DayField(label=_("哪天要"))
     last = DayField(label=_("用到哪天"), required=False, help_text=_("只用一天就空着"))
@@ -170,8 +174,8 @@ class AskForm(Choosing):
     weeks = WholeNumberField(
         label=_("连着几周"), help_text=_("每周这个时候都要才写"), required=False, min_value=1, max_value=MOST_WEEKS
     )
-    group = _row(_("替哪个组织借"), _("自己家用"), required=False)
-    words = Words(_("做什么用"), 200, help_text=_("只有管理的人看得到"))
+    group = _build_uuid_choice_field(_("替哪个组织借"), _("自己家用"), required=False)
+    words = ParsedTextField(_("做什么用"), 200, help_text=_("只有管理的人看得到"))
     anyway = forms.BooleanField(label=_("超出规则，仍然借出"), required=False)
 
     def __init__(self, *args: Any, item: Item, keeper: bool, **kwargs: Any) -> None:
@@ -181,26 +185,26 @@ class AskForm(Choosing):
         for name in set(self.fields) - asked - ({"reader"} if keeper else set()):
             del self.fields[name]
 
-    def wish(self) -> Wish:
+    def wish(self) -> RequestedPeriod:
         """Return the cleaned dates and hours as a requested period."""
         data = self.cleaned_data
-        return Wish(
+        return RequestedPeriod(
             data["first"], data["last"] or data["first"], data.get("begins"), data.get("ends"), data["weeks"] or 1
         )
 
 
-class HandForm(Choosing):
+class HandOverForm(QuerysetChoiceForm):
     """The form for handing over a reserved item: the copy and a note on its condition."""
 
-    copy = _row(_("条码"), None)
-    look = Words(_("交接记录"), 200)
+    copy = _build_uuid_choice_field(_("条码"), None)
+    look = ParsedTextField(_("交接记录"), 200)
 
 
-class LookForm(forms.Form):
+class ReturnConditionForm(forms.Form):
     """The form for an item's condition on return, with an optional photo of damage."""
 
-    look = Words(_("验收记录"), 200)
-    photo = Photo(_("损坏照片"))
+    look = ParsedTextField(_("验收记录"), 200)
+    photo = PhotoField(_("损坏照片"))
     broken = forms.BooleanField(label=_("已损坏，修好前暂停外借"), required=False)
 
 
@@ -210,51 +214,51 @@ class RenewalForm(forms.Form):
     anyway = forms.BooleanField(label=_("超出规则也续借"), required=False)
 
 
-class AnswerForm(forms.Form):
+class DeclineReasonForm(forms.Form):
     """The form for a keeper's reason for declining a loan request."""
 
-    answer = Words(_("原因"), 200, required=True)
+    answer = ParsedTextField(_("原因"), 200, required=True)
 
 
-class BoxForm(Choosing):
+class BoxForm(QuerysetChoiceForm):
     """The form for a book box's destination, and for how many books to pack into a new one."""
 
     key = TokenField(required=False)
-    target = _row(_("送往"))
+    target = _build_uuid_choice_field(_("送往"))
     fill = WholeNumberField(
         label=_("自动配书册数"),
-        initial=boxes.USUAL,
+        initial=boxes.DEFAULT_BOX_SIZE,
         min_value=0,
-        max_value=boxes.MOST,
+        max_value=boxes.MAX_BOX_SIZE,
         help_text=_("挑那边没有、这边最久没人借的；写 0 就自己扫"),
     )
 
 
-class FinishForm(forms.Form):
+class FinishStocktakeForm(forms.Form):
     """The form for ending a stocktake, optionally writing off the missing copies."""
 
     write_off = forms.BooleanField(label=_("未找到的登记为遗失（以后扫到会自动恢复）"), required=False)
 
 
-class StationForm(Choosing):
+class StationForm(QuerysetChoiceForm):
     """The form for a lending station's facility and the group that keeps it."""
 
-    facility = _row(_("所在设施"))
-    group = _row(_("管理组织"))
+    facility = _build_uuid_choice_field(_("所在设施"))
+    group = _build_uuid_choice_field(_("管理组织"))
 
 
-class RuleForm(Choosing):
+class LendingRuleForm(QuerysetChoiceForm):
     """The form for a lending rule that applies from a given day."""
 
     key = TokenField(required=False)
-    kind = forms.ChoiceField(label=_("类别"), choices=Kind.choices)
-    barcode = Words(_("仅适用于某件物品（条码）"), 60, codes.barcode)
+    kind = forms.ChoiceField(label=_("类别"), choices=ItemKind.choices)
+    barcode = ParsedTextField(_("仅适用于某件物品（条码）"), 60, codes.parse_barcode)
     most = WholeNumberField(label=_("每人限借件数"), min_value=0, max_value=999, help_text=_("写 0 就是不外借"))
     days = WholeNumberField(label=_("借期（天）"), min_value=1, max_value=366)
     renewals = WholeNumberField(label=_("续借次数"), min_value=0, max_value=99, initial=1)
     least_age = WholeNumberField(label=_("最低年龄"), min_value=0, max_value=99)
     starts_on = DayField(label=_("生效日期"))
-    source = Words(_("依据"), 200, required=True)
+    source = ParsedTextField(_("依据"), 200, required=True)
     everywhere = forms.BooleanField(label=_("适用于全街道"), required=False)
 
 

@@ -14,11 +14,11 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import notices
-from mulin.apps.sharing.actions.reserving import find_blocked, name_borrower_vacancy
-from mulin.apps.sharing.actions.waiting import lock, serve
-from mulin.apps.sharing.models import LIVE, WAITING, Copy, Kind, Loan
+from mulin.apps.sharing.actions.reserving import format_borrower_vacancy_key, list_unavailable_requests
+from mulin.apps.sharing.actions.waiting import assign_free_copies, lock_item
+from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans
-from mulin.apps.sharing.rules.terms import WAITS
+from mulin.apps.sharing.rules.terms import QUEUE_PERIOD
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.language import format_short_date
 from mulin.core.notifications import hearing
@@ -38,12 +38,12 @@ from mulin.core.records.days import to_local_date
 State = Loan.State
 
 
-def _find_waiting(_now: datetime) -> QuerySet[Loan]:
-    return Loan.objects.filter(state__in=WAITING)
+def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
+    return Loan.objects.filter(state__in=WAITING_STATES)
 
 
-def _remember_promises(work: DepartureContext) -> None:
-    rows = list(_find_waiting(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk"))
+def _remember_reservations(work: DepartureContext) -> None:
+    rows = list(_list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk"))
     for loan in rows:
         promised = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
         if loan.state == State.READY or loan.item.is_book:
@@ -61,7 +61,7 @@ def _remember_promises(work: DepartureContext) -> None:
                 subject=str(loan.series),
             )
             work.open_vacancy(
-                name_borrower_vacancy(group.pk, loan.item_id),
+                format_borrower_vacancy_key(group.pk, loan.item_id),
                 f"替{group.name}借{loan.item}的人",
                 place_path=group.place_path,
                 url=reverse("sharing:item", args=[loan.item.uuid]),
@@ -69,39 +69,39 @@ def _remember_promises(work: DepartureContext) -> None:
             )
 
 
-def _restore_promises(work: DepartureUndoContext) -> None:
+def _restore_reservations(work: DepartureUndoContext) -> None:
     for key, state, promised in work.notes:
         dropped = Loan.objects.filter(pk=key, state=State.DROPPED, why=Loan.Why.LEFT, person__left_on=None)
         if (item := dropped.values_list("item", flat=True).first()) is None:
             continue
-        lock(item)
+        lock_item(item)
         loan = dropped.select_related(*loans.JOINS).get()
         if not loan.item.is_book:
-            _restore_day(work, loan)
+            _restore_reserved_date(work, loan)
         else:
-            _restore_turn(work, loan, was_ready=state == State.READY, promised=promised)
+            _restore_queue_position(work, loan, was_ready=state == State.READY, promised=promised)
 
 
-def _reopen(loan: Loan, state: str) -> None:
+def _reopen_loan(loan: Loan, state: str) -> None:
     loan.state, loan.why, loan.closed_at = state, "", None
     loan.save()
 
 
-def _restore_day(work: DepartureUndoContext, loan: Loan) -> None:
+def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     if loan.due_on < to_local_date(work.now):
         return
-    if not find_blocked(loan.item, [loan], loans.live(loan.item), work.now):
-        _reopen(loan, State.READY)
+    if not list_unavailable_requests(loan.item, [loan], loans.list_open_loans(loan.item), work.now):
+        _reopen_loan(loan, State.READY)
         return
     loan.state, loan.why = State.MISSED, Loan.Why.TAKEN
     loan.save()
-    notices.tell(loan, notices.MISSED, work.now)
+    notices.notify_borrower(loan, notices.MISSED, work.now)
     work.replaced.add(str(loan.series))
     said = _("%(day)s的%(thing)s这期间给了别人，没有恢复；会通知本人。")
     work.add_warning(said % {"day": format_short_date(to_local_date(loan.starts_at or work.now)), "thing": loan.item})
 
 
-def _restore_turn(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
+def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
     """Restore a reader's held copy or queue position after a mistaken departure.
 
     A copy now held for somebody behind her goes back to her, unless it has been lent. If she was only
@@ -112,72 +112,80 @@ def _restore_turn(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, pr
         return
     since = Loan.objects.filter(item=item, station=loan.station_id, state=State.READY).exclude(pk__in=promised)
     behind = since.filter(asked_at__gte=loan.asked_at).select_related(*loans.JOINS).order_by("-asked_at", "-pk").first()
-    held = Loan.objects.filter(copy=loan.copy_id, state__in=LIVE)
+    held = Loan.objects.filter(copy=loan.copy_id, state__in=OPEN_STATES)
     still_free = (
         was_ready and not held.exists() and Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
     )
     if behind and not still_free:
-        heard = hearing.list_delivered_notifications([notices.about(behind)]).filter(at__gte=work.since).exists()
+        heard = (
+            hearing.list_delivered_notifications([notices.format_loan_reference(behind)])
+            .filter(at__gte=work.since)
+            .exists()
+        )
         if was_ready or not heard:
             loan.copy_id, still_free = behind.copy_id, was_ready
-            _put_back_in_line(behind, today + WAITS, work.now, tell=heard)
+            _put_back_in_line(behind, today + QUEUE_PERIOD, work.now, tell=heard)
     if still_free and kept_until >= today:
-        _reopen(loan, State.READY)
+        _reopen_loan(loan, State.READY)
     else:
-        loan.copy, loan.due_on, loan.untold = None, today + WAITS if was_ready else kept_until, False
-        _reopen(loan, State.ASKED)
-    serve(item, work.now)
+        loan.copy, loan.due_on, loan.untold = None, today + QUEUE_PERIOD if was_ready else kept_until, False
+        _reopen_loan(loan, State.ASKED)
+    assign_free_copies(item, work.now)
     if was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists():
-        notices.outdated(loan, work.now)
-        notices.tell(loan, notices.GONE, work.now)
+        notices.withdraw_loan_notices(loan, work.now)
+        notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
         work.add_warning(_("给本人留的书这期间借给了别人。本人按原来的先后接着等；会通知本人。"))
 
 
 def _put_back_in_line(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
     loan.state, loan.copy, loan.due_on, loan.untold = State.ASKED, None, until, False
     loan.save()
-    notices.outdated(loan, now)
+    notices.withdraw_loan_notices(loan, now)
     if tell:
-        notices.tell(loan, notices.GONE, now)
+        notices.notify_borrower(loan, notices.NO_LONGER_THERE, now)
 
 
-def keep_one_turn(work: MergeContext) -> None:
+def drop_merged_duplicate_requests(work: MergeContext) -> None:
     """Drop a merged person's duplicate requests, keeping the one on loan, else approved, else the earliest."""
     better, seen = [State.OUT, State.READY, State.ASKED], set()
-    rows = Loan.objects.filter(person__in=(work.kept, work.other), state__in=LIVE).order_by("asked_at", "pk")
+    rows = Loan.objects.filter(person__in=(work.kept, work.other), state__in=OPEN_STATES).order_by("asked_at", "pk")
     for loan in sorted(rows, key=lambda loan: better.index(State(loan.state))):
         wanted = (loan.item_id, loan.starts_at, loan.ends_at)
-        if wanted in seen and loan.state in WAITING:
-            lock(loan.item_id)
+        if wanted in seen and loan.state in WAITING_STATES:
+            lock_item(loan.item_id)
             work.update_rows(Loan.objects.filter(pk=loan.pk), state=State.DROPPED.value, closed_at=work.now)
-            if not Loan.objects.filter(series=loan.series, state__in=LIVE).exists():
-                notices.outdated(loan, work.now)
+            if not Loan.objects.filter(series=loan.series, state__in=OPEN_STATES).exists():
+                notices.withdraw_loan_notices(loan, work.now)
         seen.add(wanted)
 
 
-def serve_merged(work: MergeContext) -> None:
+def assign_copies_after_merge(work: MergeContext) -> None:
     """Give a copy that a merge has freed to the next reader."""
-    freed = Loan.objects.filter(person=work.kept, item__kind=Kind.BOOK, closed_at=work.now)
+    freed = Loan.objects.filter(person=work.kept, item__kind=ItemKind.BOOK, closed_at=work.now)
     for key in sorted(set(freed.values_list("item", flat=True))):
-        serve(lock(key), work.now)
+        assign_free_copies(lock_item(key), work.now)
 
 
-def serve_parted(work: MergeContext) -> None:
+def requeue_after_unmerge(work: MergeContext) -> None:
     """Put a request back in the queue after a merge is undone, if its copy or date has been given away."""
     rows = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(*loans.JOINS)
     for loan in rows.order_by("item", "-pk"):
-        item = lock(loan.item_id)
-        others = [one for one in loans.live(item) if one.pk != loan.pk]
+        item = lock_item(loan.item_id)
+        others = [one for one in loans.list_open_loans(item) if one.pk != loan.pk]
         if item.is_book and any(one.copy_id == loan.copy_id for one in others):
-            _put_back_in_line(loan, to_local_date(work.now) + WAITS, work.now, tell=True)
-            serve(item, work.now)
-        elif item.kind != Kind.ROOM and not item.is_book and find_blocked(item, [loan], others, work.now):
+            _put_back_in_line(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
+            assign_free_copies(item, work.now)
+        elif (
+            item.kind != ItemKind.ROOM
+            and not item.is_book
+            and list_unavailable_requests(item, [loan], others, work.now)
+        ):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
-            notices.tell(loan, notices.GONE, work.now)
+            notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
 
 
-def _preview(person: Person, now: datetime) -> Iterator[str]:
-    if n := _find_waiting(now).filter(person=person).values("series").distinct().count():
+def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+    if n := _list_waiting_loans(now).filter(person=person).values("series").distinct().count():
         yield _("借书借物的预约：%(n)s 项") % {"n": n}
 
 
@@ -188,14 +196,14 @@ life_events.register(
             build_ending_link(
                 "sharing.Loan.person",
                 "requests go to the next; what she has stays out and stands on the overdue list",
-                _find_waiting,
+                _list_waiting_loans,
                 OnMerge.ONE,
                 once=("item", "starts_at", "ends_at"),
             ),
             build_unchanged_link("sharing.Turn.person", "it counts for the rest of the year"),
         ),
-        end=_remember_promises,
-        undo=_restore_promises,
-        preview=_preview,
+        end=_remember_reservations,
+        undo=_restore_reservations,
+        preview=_preview_departure,
     ),
 )

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.records.days import end_of_day, to_local_date
 
 
-class Kind(models.TextChoices):
+class ItemKind(models.TextChoices):
     """The kinds of lendable items: book, tool, vehicle and room."""
 
     BOOK = "book", _("图书")
@@ -45,7 +45,7 @@ class Item(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid4)
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=ItemKind.choices)
     station = models.ForeignKey(Station, on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120)
     title = models.CharField(max_length=200)
@@ -67,7 +67,7 @@ class Item(models.Model):
     @property
     def is_book(self) -> bool:
         """Return whether the item is a book, which is queued for; everything else is reserved by date."""
-        return self.kind == Kind.BOOK
+        return self.kind == ItemKind.BOOK
 
 
 class Box(models.Model):
@@ -200,10 +200,10 @@ class Loan(models.Model):
         return ("group", self.group_id) if self.group_id else ("person", self.person_id)
 
 
-WAITING = (Loan.State.ASKED, Loan.State.READY)
-HOLDING = (Loan.State.READY, Loan.State.OUT)
-LIVE = (Loan.State.ASKED, *HOLDING)
-LENT = (Loan.State.OUT, Loan.State.BACK, Loan.State.LOST)
+WAITING_STATES = (Loan.State.ASKED, Loan.State.READY)
+HOLDING_STATES = (Loan.State.READY, Loan.State.OUT)
+OPEN_STATES = (Loan.State.ASKED, *HOLDING_STATES)
+LENT_STATES = (Loan.State.OUT, Loan.State.BACK, Loan.State.LOST)
 
 
 class Turn(models.Model):
@@ -221,7 +221,7 @@ class Rule(models.Model):
     whole sub-district.
     """
 
-    kind = models.CharField(max_length=8, choices=Kind.choices)
+    kind = models.CharField(max_length=8, choices=ItemKind.choices)
     station = models.ForeignKey(Station, on_delete=models.CASCADE, null=True, related_name="+")
     item = models.ForeignKey(Item, on_delete=models.CASCADE, null=True, related_name="+")
     most = models.PositiveSmallIntegerField()

@@ -13,16 +13,16 @@ from mulin.core import news
 from mulin.core.news import NEARBY, NewsPeriod, Story, format_chinese_count
 from mulin.core.records import figures
 
-NAMED = 6
+TITLES_NAMED = 6
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper story about the books added in the period, if there are any."""
-    rows = catalogue.new_books(span.path, span.since, span.until)
+    rows = catalogue.list_new_books(span.path, span.since, span.until)
     if not (count := rows.count()):
         return
-    latest = list(rows[: 10 * NAMED])
-    titles = "".join(list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest))[:NAMED])
+    latest = list(rows[: 10 * TITLES_NAMED])
+    titles = "".join(list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest))[:TITLES_NAMED])
     where = "、".join(sorted(set(rows.order_by().values_list("station__facility__name", flat=True))))
     text = (
         f"{where}新上架{format_chinese_count(count)}本书，有{titles}。",
@@ -32,10 +32,12 @@ def pieces(span: NewsPeriod) -> Iterator[Story]:
     yield Story(key="new-books", section=NEARBY, title="新书上架", text=text, weight=3, place_path=span.path, link=link)
 
 
-def _lent(place: str, since: date, until: date) -> int | None:
-    return fairness.shown(fairness.lent(since, until).filter(from_path__startswith=place).count())
+def _count_publishable_loans(place: str, since: date, until: date) -> int | None:
+    return fairness.suppress_small_count(
+        fairness.list_loans_in_period(since, until).filter(from_path__startswith=place).count()
+    )
 
 
-def register() -> None:
-    news.register("sharing", pieces)
-    figures.register(figures.QuotableFigure("loans", _("借出书和东西的次数"), _lent))
+def register_news() -> None:
+    news.register("sharing", list_new_book_stories)
+    figures.register(figures.QuotableFigure("loans", _("借出书和东西的次数"), _count_publishable_loans))

@@ -10,9 +10,9 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.sharing.models import LIVE, Box, Copy, Loan, Station, Stocktake
+from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, Loan, Station, Stocktake
 from mulin.apps.sharing.queries import catalogue, loans, stations, stock
-from mulin.apps.sharing.rules.terms import span
+from mulin.apps.sharing.rules.terms import get_requested_span
 from mulin.core import gate
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.gate import Viewer
@@ -27,27 +27,29 @@ from mulin.core.refusals import require
 from mulin.engines import typeset
 from mulin.engines.typeset import Column
 
-NEW, MOST_NEW, MOST_ROWS = timedelta(days=60), 8, 2000
+NEW_BOOK_PERIOD, MOST_NEW, MOST_ROWS = timedelta(days=60), 8, 2000
 
 
-def _frame(station: Station) -> dict[str, Any]:
-    return {"community": str(station), "phone": stations.phone(station), "english": is_english_active()}
+def _build_pdf_header(station: Station) -> dict[str, Any]:
+    return {"community": str(station), "phone": stations.get_station_phone(station), "english": is_english_active()}
 
 
-def _list(station: Station, file: str, now: datetime, discloses: Disclosure, **said: Any) -> HttpResponse:
-    piece = typeset.ListSheet(day=to_local_date(now), **_frame(station), **said)
+def _render_list_pdf(station: Station, file: str, now: datetime, discloses: Disclosure, **said: Any) -> HttpResponse:
+    piece = typeset.ListSheet(day=to_local_date(now), **_build_pdf_header(station), **said)
     return render_pdf_response("list", piece, file=file, place_path=station.place_path, discloses=discloses)
 
 
-def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
+def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     """Render the PDF of overdue loans, one row per borrower; only a worker's copy has telephone numbers."""
-    rows = gate.filter_visible(Loan.objects.filter(loans.late(to_local_date(now)), station=station), viewer, "desk")
+    rows = gate.filter_visible(
+        Loan.objects.filter(loans.build_overdue_filter(to_local_date(now)), station=station), viewer, "desk"
+    )
     by_person: dict[Person, list[Loan]] = {}
     for loan in rows.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
             by_person.setdefault(loan.person, []).append(loan)
     require(by_person, _("没有该还没还的。"))
-    rings = viewer.can(stations.VERB, station.place_path)
+    rings = viewer.can(stations.LEND_PERMISSION, station.place_path)
     table = [
         (
             " ".join(
@@ -71,7 +73,7 @@ def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
         [one.uuid for one in by_person], "phone" if rings else "loans", gettext_noop("打电话提醒归还")
     )
     columns = [Column(*head) for head in heads]
-    return _list(
+    return _render_list_pdf(
         station,
         "late",
         now,
@@ -85,20 +87,20 @@ def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     )
 
 
-def _step(loan: Loan, times: int) -> typeset.Step:
+def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
         when = _("%(day)s以前还") % {"day": format_short_date(loan.due_on)}
     else:
-        day = "" if loan.item.is_book else format_short_date(to_local_date(span(loan)[0]))
+        day = "" if loan.item.is_book else format_short_date(to_local_date(get_requested_span(loan)[0]))
         when = " ".join([day, str(loan.get_state_display()), f"×{times}" if times > 1 else ""]).strip()
     return typeset.Step(str(loan.item), when, "line")
 
 
-def slip(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
+def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
     """Render a large-print PDF of a person's open loans and due dates, with each station's hours."""
     by_station: dict[Station, list[typeset.Step]] = {}
-    for loan, times in loans.firsts(one for one in rows if one.state in LIVE):
-        by_station.setdefault(loan.station, []).append(_step(loan, times))
+    for loan, times in loans.collapse_loan_series(one for one in rows if one.state in OPEN_STATES):
+        by_station.setdefault(loan.station, []).append(_build_receipt_line(loan, times))
     blocks: list[Any] = [typeset.Paragraph(person.name)]
     for station, steps in by_station.items():
         hours = opening_hours.describe_opening_hours(hours_of(station.facility.hours))
@@ -110,7 +112,9 @@ def slip(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
         title=_("借书条"),
         blocks=blocks,
         community=get_community_title(path),
-        phone=stations.phone(first) if first else choose_duty_phone(find_community_of_path(path), find_subdistrict()),
+        phone=stations.get_station_phone(first)
+        if first
+        else choose_duty_phone(find_community_of_path(path), find_subdistrict()),
         printed=to_local_date(now),
         english=is_english_active(),
     )
@@ -118,7 +122,7 @@ def slip(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
     return render_pdf_response("large_print", piece, file="borrowed", place_path=path, discloses=discloses)
 
 
-def labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
+def render_copy_labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
     """Render a PDF with a barcode and spine label for each copy."""
     require(copies, _("那天以后没有登记这么多，没有标签可印。"))
     pieces = [
@@ -128,7 +132,7 @@ def labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
     return render_pdf_response("label", pieces, file="labels", discloses=NOBODY)
 
 
-def box_label(box: Box, station: Station) -> HttpResponse:
+def render_box_labels(box: Box, station: Station) -> HttpResponse:
     """Render a PDF with two barcode labels for the sides of a book box."""
     return render_pdf_response(
         "label",
@@ -138,9 +142,9 @@ def box_label(box: Box, station: Station) -> HttpResponse:
     )
 
 
-def new_books(station: Station, address: str, now: datetime) -> HttpResponse:
+def render_new_books_poster(station: Station, address: str, now: datetime) -> HttpResponse:
     """Render a poster of the books that a station added in the last two months."""
-    rows = catalogue.new_books(station.place_path, now - NEW, now).filter(station=station)
+    rows = catalogue.list_new_books(station.place_path, now - NEW_BOOK_PERIOD, now).filter(station=station)
     items = list(dict.fromkeys(copy.item for copy in rows[: 10 * MOST_NEW]))[:MOST_NEW]
     require(items, _("这两个月没有新登记的书。"))
     blocks: list[Any] = [
@@ -154,14 +158,19 @@ def new_books(station: Station, address: str, now: datetime) -> HttpResponse:
         printed=to_local_date(now),
         link=f"{address}?at={station.uuid}",
         points=20,
-        **_frame(station),
+        **_build_pdf_header(station),
     )
     return render_pdf_response("large_print", piece, file="new-books", place_path=station.place_path, discloses=NOBODY)
 
 
-def missing(stocktake: Stocktake, now: datetime) -> HttpResponse:
+def render_missing_copies(stocktake: Stocktake, now: datetime) -> HttpResponse:
     """Render the PDF of the copies that a stocktake has not yet found, in shelf order."""
-    rows = [(one.item.call_number, one.item.title, one.barcode, "") for one in stock.missing(stocktake)[:MOST_ROWS]]
+    rows = [
+        (one.item.call_number, one.item.title, one.barcode, "")
+        for one in stock.list_missing_copies(stocktake)[:MOST_ROWS]
+    ]
     require(rows, _("都找到了。"))
     columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("找到了"), 2)]
-    return _list(stocktake.station, "missing", now, NOBODY, title=_("盘点还没扫到的"), columns=columns, rows=rows)
+    return _render_list_pdf(
+        stocktake.station, "missing", now, NOBODY, title=_("盘点还没扫到的"), columns=columns, rows=rows
+    )

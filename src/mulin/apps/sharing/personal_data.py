@@ -10,9 +10,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sharing.actions import notices, reminding
-from mulin.apps.sharing.actions.waiting import close, lock, serve
-from mulin.apps.sharing.life_events import keep_one_turn, serve_merged, serve_parted
-from mulin.apps.sharing.models import LENT, LIVE, WAITING, Loan, Turn
+from mulin.apps.sharing.actions.waiting import assign_free_copies, close_loan, lock_item
+from mulin.apps.sharing.life_events import (
+    assign_copies_after_merge,
+    drop_merged_duplicate_requests,
+    requeue_after_unmerge,
+)
+from mulin.apps.sharing.models import LENT_STATES, OPEN_STATES, WAITING_STATES, Loan, Turn
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal, watching
 from mulin.core.people import merging, personal_data
@@ -23,10 +27,10 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 DAYS = 30
-NOBODY = {"person": None, "words": "", "answer": "", "look_out": "", "look_back": "", "to_door": False}
+ANONYMIZED_FIELDS = {"person": None, "words": "", "answer": "", "look_out": "", "look_back": "", "to_door": False}
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for loan in Loan.objects.filter(person=person).select_related("item").order_by("pk"):
         parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
         yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(filter(None, parts)), loan.from_path)
@@ -34,70 +38,78 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(None, _("借过一次，用来排先后"), f"{turn.year} {turn.item}", turn.item.place_path)
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Loan.objects.filter(person=person))
     yield ErasureOutcome(Turn.objects.filter(person=person))
 
 
-def _erase(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
+def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
     """Cancel a person's requests and anonymise all her loans; anything still borrowed stays out, unnamed."""
     hers = Loan.objects.filter(person=person)
-    for loan in hers.filter(state__in=WAITING).order_by("item"):
-        item = lock(loan.item_id)
-        close(loan, Loan.State.DROPPED, now)
-        serve(item, now)
-    personal.delete_notifications_about([notices.about(loan) for loan in hers])
-    return ErasureResult(hers.update(**NOBODY) + Turn.objects.filter(person=person).delete()[0])
+    for loan in hers.filter(state__in=WAITING_STATES).order_by("item"):
+        item = lock_item(loan.item_id)
+        close_loan(loan, Loan.State.DROPPED, now)
+        assign_free_copies(item, now)
+    personal.delete_notifications_about([notices.format_loan_reference(loan) for loan in hers])
+    return ErasureResult(hers.update(**ANONYMIZED_FIELDS) + Turn.objects.filter(person=person).delete()[0])
 
 
-def _ended(now: datetime, days: int) -> QuerySet[Loan]:
+def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:
     return Loan.objects.filter(closed_at__lt=compute_retention_cutoff(now, days), person__isnull=False).order_by("pk")
 
 
-def _forget(rows: Sequence[Loan], now: datetime) -> int:
+def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
     """Anonymise finished loans, keeping the counts; a thing borrowed this year leaves a turn, a book nothing."""
-    turns = [loan for loan in rows if loan.state in LENT and not loan.group_id and loan.starts_at]
+    turns = [loan for loan in rows if loan.state in LENT_STATES and not loan.group_id and loan.starts_at]
     Turn.objects.bulk_create(
         Turn(item_id=loan.item_id, person_id=loan.person_id, year=to_local_date(now).year)
         for loan in turns
         if loan.person_id and loan.starts_at and to_local_date(loan.starts_at).year == to_local_date(now).year
     )
-    gone = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**NOBODY)
+    gone = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**ANONYMIZED_FIELDS)
     named = Loan.objects.filter(series__in={loan.series for loan in rows}, person__isnull=False)
     running = set(named.values_list("series", flat=True))
     # The dates of a request share their messages, so these go only with the last date that names the borrower.
     ended = [loan for loan in rows if loan.series not in running]
     personal.delete_notifications_about(
-        [*map(notices.about, ended), *(watching.format_setback_reference(str(loan.series)) for loan in ended)]
+        [
+            *map(notices.format_loan_reference, ended),
+            *(watching.format_setback_reference(str(loan.series)) for loan in ended),
+        ]
     )
-    reminding.forget(rows)
+    reminding.delete_loan_reminders(rows)
     return gone
 
 
-def _old_turns(now: datetime, days: int) -> QuerySet[Turn]:
+def _list_expired_turns(now: datetime, days: int) -> QuerySet[Turn]:
     return Turn.objects.filter(year__lt=to_local_date(compute_retention_cutoff(now, days)).year).order_by("pk")
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the export, erasure, merging and retention of loans."""
     personal_data.register(
         "sharing",
         gettext_lazy("借书借物"),
-        lines=_lines,
-        fates=_fates,
-        erase=_erase,
+        lines=_list_personal_data_rows,
+        fates=_plan_erasure,
+        erase=_erase_personal_data,
         covers=["sharing.Loan", "sharing.Turn"],
         rank=43,
-        busy=lambda: Loan.objects.filter(state__in=LIVE, person__isnull=False).values("person"),
+        busy=lambda: Loan.objects.filter(state__in=OPEN_STATES, person__isnull=False).values("person"),
     )
     moves = ("sharing.Loan.person", "sharing.Turn.person")
     merging.register(
-        "sharing", merging.MergeRules(moves, settle=keep_one_turn, joined=serve_merged, parted=serve_parted)
+        "sharing",
+        merging.MergeRules(
+            moves, settle=drop_merged_duplicate_requests, joined=assign_copies_after_merge, parted=requeue_after_unmerge
+        ),
     )
     source = gettext_lazy("借阅信息受保护（公共图书馆法第四十三条）；从还回来算起，天数是本地定的")
     retention.register(
-        RetentionCategory("sharing.borrowers", gettext_lazy("谁借过什么"), DAYS, source, _ended, _forget)
+        RetentionCategory(
+            "sharing.borrowers", gettext_lazy("谁借过什么"), DAYS, source, _list_expired_loans, _anonymize_loans
+        )
     )
     source = gettext_lazy("只用来排当年的先后；从年底算起，天数是本地定的")
     title = gettext_lazy("一年里借工具、车辆和场地的次数")
-    retention.register(RetentionCategory("sharing.turns", title, 1, source, _old_turns, retention.delete_rows))
+    retention.register(RetentionCategory("sharing.turns", title, 1, source, _list_expired_turns, retention.delete_rows))

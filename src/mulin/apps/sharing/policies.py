@@ -6,7 +6,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from mulin.apps.sharing.models import Box, Copy, Item, Loan, Rule, Station
-from mulin.apps.sharing.queries.stations import kept_by
+from mulin.apps.sharing.queries.stations import list_managed_stations
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
@@ -16,7 +16,7 @@ class LoanPolicy:
 
     def visible(self, rows: QuerySet[Loan], viewer: Viewer, purpose: str) -> QuerySet[Loan]:
         """Return the loans of the viewer's stations for `desk`, the viewer's own for `own`, else both."""
-        keeping = Q(station__in=kept_by(viewer, timezone.localdate()).values("pk"))
+        keeping = Q(station__in=list_managed_stations(viewer, timezone.localdate()).values("pk"))
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter({"desk": keeping, "own": own}.get(purpose, keeping | own))
 
@@ -25,7 +25,7 @@ class LoanPolicy:
         return self.visible(Loan.objects.filter(pk=row.pk), viewer, "read" if verb == "read" else "desk").exists()
 
 
-def register() -> None:
+def register_policies() -> None:
     for model in (Station, Item, Copy, Box, Rule):
         gate.register(model, gate.PublicPolicy())
     gate.register(Loan, LoanPolicy())

@@ -11,9 +11,9 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions import reminding
-from mulin.apps.sharing.actions.lending import compute_due
-from mulin.apps.sharing.models import LENT, Loan
-from mulin.apps.sharing.queries.stations import keeps, terms
+from mulin.apps.sharing.actions.lending import compute_due_date
+from mulin.apps.sharing.models import LENT_STATES, Loan
+from mulin.apps.sharing.queries.stations import get_lending_terms, is_station_keeper
 from mulin.core.records.day_corrections import (
     CorrectableDate,
     CorrectableDateSource,
@@ -25,15 +25,15 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _list_days(loan: Loan) -> list[CorrectableDate]:
+def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
     back = {"closed_at": _("归还时间")} if loan.state == Loan.State.BACK else {}
-    return list_column_dates(loan, out_at=_("借出时间"), **back) if loan.state in LENT else []
+    return list_column_dates(loan, out_at=_("借出时间"), **back) if loan.state in LENT_STATES else []
 
 
-def _follow(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     out, until = loan.out_at or writer.now, loan.closed_at or writer.now
     require(out <= until, _("归还的时间不能早于借出。"))
-    others = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT).exclude(pk=loan.pk)
+    others = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT_STATES).exclude(pk=loan.pk)
     overlapping = others.filter(Q(closed_at=None) | Q(closed_at__gt=out), out_at__lt=until)
     require(not overlapping.exists(), _("那个时候这一件记着借给了别人，请先更正那一条。"))
     if "out_at" in was:
@@ -41,9 +41,9 @@ def _follow(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
         if loan.starts_at == was["out_at"]:
             loan.starts_at = out
         if loan.item.is_book and not loan.renewals:  # the days of other things were agreed, and a renewal counts anew
-            last = terms(loan.item, loan.station, to_local_date(out)).compute_last_day(to_local_date(out))
-            if (due := compute_due(loan.station, last, out)) != loan.due_on:
-                reminding.withdraw(loan, writer.now)
+            last = get_lending_terms(loan.item, loan.station, to_local_date(out)).compute_last_day(to_local_date(out))
+            if (due := compute_due_date(loan.station, last, out)) != loan.due_on:
+                reminding.withdraw_loan_reminder(loan, writer.now)
                 loan.due_on, loan.reminder = due, Loan.Reminder.NONE
     loan.save()
 
@@ -51,9 +51,9 @@ def _follow(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
 register(
     Loan,
     CorrectableDateSource(
-        may_correct=lambda loan, by: keeps(by, loan.station, timezone.now()),
-        list_days=_list_days,
-        follow=_follow,
+        may_correct=lambda loan, by: is_station_keeper(by, loan.station, timezone.now()),
+        list_days=_list_correctable_days,
+        follow=_apply_date_correction,
         note=_("没有续借过的图书，应还日期随借出时间重新计算。"),
         parent=attrgetter("item"),
     ),

@@ -16,12 +16,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
 from mulin.apps.sharing.actions import reserving, waiting
-from mulin.apps.sharing.forms import AskForm
-from mulin.apps.sharing.models import HOLDING, LIVE, Item, Kind, Loan, Station
+from mulin.apps.sharing.forms import LoanRequestForm
+from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import catalogue as listed
 from mulin.apps.sharing.queries import fairness, loans, scanning, stations
 from mulin.apps.sharing.rules.classes import CLASSES
-from mulin.apps.sharing.rules.terms import span
+from mulin.apps.sharing.rules.terms import get_requested_span
 from mulin.core import gate
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
@@ -35,54 +35,58 @@ from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
-ROWS, MOST_FOUND, AHEAD = 20, 200, timedelta(days=62)
+ROWS, MOST_FOUND, BOOKINGS_SHOWN_AHEAD = 20, 200, timedelta(days=62)
 State = Loan.State
 
 
-def _hours(station: Station, now: datetime) -> tuple[Station, str, bool | None]:
+def _describe_station_hours(station: Station, now: datetime) -> tuple[Station, str, bool | None]:
     return (
         station,
         opening_hours.describe_opening_hours(hours_of(station.facility.hours)),
-        stations.is_open(station, now),
+        stations.is_station_open(station, now),
     )
 
 
 @declare_page_access(everybody=True)
-def catalogue(request: Request) -> HttpResponse:
+def show_catalogue(request: Request) -> HttpResponse:
     """Show the searchable catalogue of what can be borrowed where, and which stations are open now."""
     viewer, now, asked = request.viewer, timezone.now(), request.GET
-    serving = list(stations.serving(to_local_date(now)))
+    serving = list(stations.list_active_stations(to_local_date(now)))
     at = next((one for one in serving if str(one.uuid) == asked.get("at")), None)
     words = asked.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
-    kind = asked["kind"] if asked.get("kind") in Kind.values else ""
+    kind = asked["kind"] if asked.get("kind") in ItemKind.values else ""
     letter = asked["class"] if asked.get("class") in CLASSES else ""
-    rows = gate.filter_visible(listed.found(words, kind=kind, letter=letter, station=at), viewer, "search")
+    rows = gate.filter_visible(listed.search_catalogue(words, kind=kind, letter=letter, station=at), viewer, "search")
     shown = Paginator(rows[:MOST_FOUND] if words else rows, ROWS).get_page(asked.get("page"))
     context = {
         "page": shown,
-        "rows": listed.with_places(list(shown), serving),
-        "stations": [_hours(one, now) for one in ([at] if at else serving)],
-        "choices": {"serving": serving, "kinds": Kind.choices, "classes": CLASSES.items()},
+        "rows": listed.pair_items_with_stations(list(shown), serving),
+        "stations": [_describe_station_hours(one, now) for one in ([at] if at else serving)],
+        "choices": {"serving": serving, "kinds": ItemKind.choices, "classes": CLASSES.items()},
         "asked": {"words": words, "kind": kind, "letter": letter, "at": at},
         "more": "+" if words and shown.paginator.count == MOST_FOUND else "",
         "filtered": words or kind or letter or at,
-        "keeper": bool(viewer.ref) and stations.kept_by(viewer, to_local_date(now)).exists(),
+        "keeper": bool(viewer.ref) and stations.list_managed_stations(viewer, to_local_date(now)).exists(),
     }
     return render(request, "sharing/catalogue.html", context)
 
 
-def _taken(item: Item, now: datetime) -> list[bookings.Booking]:
+def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]:
     """Return the periods in the next two months for which an item is already reserved."""
     if item.facility_id:
-        return bookings.group_bookings_by_room([item.facility_id], now, now + AHEAD)[item.facility_id]
-    rows = item.loans.filter(state__in=HOLDING, starts_at__lt=now + AHEAD, ends_at__gt=now).order_by("starts_at")
-    return [] if item.is_book else [bookings.Booking(0, *span(loan)) for loan in rows]
+        return bookings.group_bookings_by_room([item.facility_id], now, now + BOOKINGS_SHOWN_AHEAD)[item.facility_id]
+    rows = item.loans.filter(
+        state__in=HOLDING_STATES, starts_at__lt=now + BOOKINGS_SHOWN_AHEAD, ends_at__gt=now
+    ).order_by("starts_at")
+    return [] if item.is_book else [bookings.Booking(0, *get_requested_span(loan)) for loan in rows]
 
 
-def _ask_form(request: Request, item: Item, where: set[int], *, keeper: bool, now: datetime) -> AskForm:
-    form = AskForm(request.POST or None, item=item, keeper=keeper)
+def _build_request_form(
+    request: Request, item: Item, where: set[int], *, keeper: bool, now: datetime
+) -> LoanRequestForm:
+    form = LoanRequestForm(request.POST or None, item=item, keeper=keeper)
     if item.is_book:
-        form.set_queryset("station", stations.serving(to_local_date(now)).filter(pk__in=where))
+        form.set_queryset("station", stations.list_active_stations(to_local_date(now)).filter(pk__in=where))
     else:
         clubs = Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM, GroupKind.COMMITTEE), ended_on=None)
         groups = Group.objects.filter(clubs) if keeper else list_groups_managed_by(request.viewer, to_local_date(now))
@@ -92,13 +96,13 @@ def _ask_form(request: Request, item: Item, where: set[int], *, keeper: bool, no
     return form
 
 
-def _ask_for_book(request: Request, item: Item, person: Person, data: dict[str, Any], now: datetime) -> None:
+def _submit_book_request(request: Request, item: Item, person: Person, data: dict[str, Any], now: datetime) -> None:
     station, viewer = data["station"], request.viewer
-    loan = waiting.ask(item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now)
+    loan = waiting.request_book(item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now)
     facts = {"name": person.name, "station": loan.station, "day": format_short_date(loan.due_on)}
     if loan.state == State.ASKED:
         said = _("%(name)s排在第 %(place)s 位。书还回来就留着，社区会告诉一声。")
-        facts["place"] = loans.places_in_queues([item.pk])[loan.pk]
+        facts["place"] = loans.compute_queue_positions([item.pk])[loan.pk]
     elif loan.to_door:
         said = _("给%(name)s留好了。社区找一位邻居送上门，送的人记爱心时间。")
     else:
@@ -106,14 +110,18 @@ def _ask_for_book(request: Request, item: Item, person: Person, data: dict[str, 
     messages.success(request, said % facts)
 
 
-def _ask_for_days(request: Request, item: Item, person: Person, form: AskForm, now: datetime) -> bool:
+def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
     said = {name: form.cleaned_data[name] for name in ("group", "words", "key", "anyway") if name in form.fields}
-    rows = reserving.reserve(item=item, person=person, wish=form.wish(), by=request.viewer, now=now, **said)
+    rows = reserving.reserve_item(item=item, person=person, wish=form.wish(), by=request.viewer, now=now, **said)
     missed = [loan for loan in rows if loan.state == State.MISSED]
-    days = _("、").join(format_short_date(to_local_date(span(loan)[0])) for loan in missed)
+    days = _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in missed)
     told = " ".join([_("%(days)s已经有人用，没有约上。") % {"days": days}, *(loan.answer for loan in missed[:3])])
-    if missed and item.facility and (free := bookings.list_free_rooms(*span(missed[0]), near=item.facility)):
+    if (
+        missed
+        and item.facility
+        and (free := bookings.list_free_rooms(*get_requested_span(missed[0]), near=item.facility))
+    ):
         rooms = _("、").join(room.title for room in free[: bookings.MOST_OFFERED])
         told = f"{told} {_('这个时候还空着的：%(rooms)s。') % {'rooms': rooms}}"
     if len(missed) == len(rows):
@@ -130,28 +138,28 @@ def _ask_for_days(request: Request, item: Item, person: Person, form: AskForm, n
 
 
 @declare_page_access(everybody=True, post=True)
-def item(request: Request, uuid: UUID) -> HttpResponse:
+def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     """Show an item's copies and free dates, with the form to request it for oneself or, as a keeper, another."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(
         Item.objects.select_related("picture", "station__facility"), viewer, "read", uuid=uuid
     )
-    every = list(listed.copies([row]))
-    copies = [copy for copy in every if copy.state not in listed.GONE]
-    kept = list(stations.kept_by(viewer, to_local_date(now))) if viewer.ref else []
-    keeper = viewer.can_somewhere(stations.VERB) or any(copy.station in kept for copy in copies)
+    every = list(listed.list_item_copies([row]))
+    copies = [copy for copy in every if copy.state not in listed.GONE_STATES]
+    kept = list(stations.list_managed_stations(viewer, to_local_date(now))) if viewer.ref else []
+    keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or any(copy.station in kept for copy in copies)
     form = None
     if copies and (keeper or viewer.person):
-        form = _ask_form(request, row, {copy.station_id for copy in copies}, keeper=keeper, now=now)
+        form = _build_request_form(request, row, {copy.station_id for copy in copies}, keeper=keeper, now=now)
     if request.method == "POST" and form is None:
         raise Http404
     if form and form.is_valid():
         with refusal_as_form_error(form):
             typed = form.cleaned_data.get("reader")
-            person = scanning.reader(typed, viewer) if typed else Person.objects.get(uuid=viewer.person)
+            person = scanning.identify_reader(typed, viewer) if typed else Person.objects.get(uuid=viewer.person)
             if row.is_book:
-                _ask_for_book(request, row, person, form.cleaned_data, now)
-            if row.is_book or _ask_for_days(request, row, person, form, now):
+                _submit_book_request(request, row, person, form.cleaned_data, now)
+            if row.is_book or _submit_reservation(request, row, person, form, now):
                 return redirect(request.path if typed else "sharing:mine")
     context = {
         "item": row,
@@ -159,28 +167,31 @@ def item(request: Request, uuid: UUID) -> HttpResponse:
         "form": form,
         "main_class_name": CLASSES.get(row.call_number[:1], ""),
         "owner": get_community_title(row.place_path),
-        "taken": _taken(row, now),
-        "terms": stations.terms(row, copies[0].station if copies else row.station, to_local_date(now)),
+        "taken": _list_upcoming_bookings(row, now),
+        "terms": stations.get_lending_terms(row, copies[0].station if copies else row.station, to_local_date(now)),
         "may_edit": any(copy.home in kept for copy in every),
     }
     return render(request, "sharing/item.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(signed_in=True)
-def mine(request: Request) -> HttpResponse:
+def list_my_loans(request: Request) -> HttpResponse:
     """List the viewer's current loans, pending requests and recently ended loans."""
     viewer, now = request.viewer, timezone.now()
     if not viewer.person:
         raise Http404
     rows = list(gate.filter_visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk"))
     if "print" in request.GET:
-        return paper.slip(Person.objects.get(uuid=viewer.person), rows, now)
+        return paper.render_loan_receipt(Person.objects.get(uuid=viewer.person), rows, now)
     queued = {loan.item_id for loan in rows if loan.state == State.ASKED and loan.item.is_book}
-    places = loans.places_in_queues(queued)
+    places = loans.compute_queue_positions(queued)
     forgetting = retention.find_retention_category("sharing.borrowers")
     context = {
-        "live": [(loan, n, places.get(loan.pk)) for loan, n in loans.firsts(one for one in rows if one.state in LIVE)],
-        "ended": loans.firsts(one for one in reversed(rows) if one.state not in LIVE)[:ROWS],
+        "live": [
+            (loan, n, places.get(loan.pk))
+            for loan, n in loans.collapse_loan_series(one for one in rows if one.state in OPEN_STATES)
+        ],
+        "ended": loans.collapse_loan_series(one for one in reversed(rows) if one.state not in OPEN_STATES)[:ROWS],
         "today": to_local_date(now),
         "days": retention.get_retention_days(forgetting, on=to_local_date(now)) if forgetting else 0,
     }
@@ -188,11 +199,16 @@ def mine(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def fair(request: Request) -> HttpResponse:
+def show_lending_totals(request: Request) -> HttpResponse:
     """Show what each community lent and borrowed in a year."""
     this, asked = timezone.localdate().year, request.GET.get("year", "")
     year = next((one for one in range(this - 50, this) if str(one) == asked), this)
-    context = {"year": year, "this": this, "sums": fairness.of_year(year), "least": fairness.LEAST}
+    context = {
+        "year": year,
+        "this": this,
+        "sums": fairness.compute_annual_lending_totals(year),
+        "least": fairness.MIN_PUBLISHED_COUNT,
+    }
     context["ways"] = (_("城里借给村里"), _("村里借给城里"))
     context["heads"] = (_("自己借自己的"), _("借给别处"), _("从别处借"), _("想借没借到"))
     return render(request, "sharing/fair.html", context)

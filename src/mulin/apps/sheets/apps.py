@@ -14,9 +14,9 @@ class SheetsConfig(AppConfig):
         """Register the policies, personal data, merging, retention, tasks and the link on a resident's record."""
         from mulin.apps.sheets import merging, owed, personal_data, policies, profile, retention  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        merging.register()
-        retention.register()
-        owed.register()
-        profile.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        retention.register_retention()
+        owed.register_tasks()
+        profile.register_profile()

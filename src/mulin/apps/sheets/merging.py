@@ -3,6 +3,6 @@
 from mulin.core.people import merging
 
 
-def register() -> None:
+def register_merging() -> None:
     """Register the merge rule for filled lists; a list that names both records keeps both."""
     merging.register("sheets", merging.MergeRules(moves=("sheets.Listed.person",)))

@@ -10,37 +10,37 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sheets.models import Answer, Collection
-from mulin.apps.sheets.policies import COLLECT
-from mulin.apps.sheets.queries.opening import VERB
+from mulin.apps.sheets.policies import COLLECT_PERMISSION
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
 from mulin.core.records.days import to_local_date
 
 
-def list_owed_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
+def list_unsubmitted_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
     """Return the answers that the viewer's communities have yet to submit; none for office staff."""
     rows = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
-    return rows.none() if viewer.can_somewhere(COLLECT) else rows
+    return rows.none() if viewer.can_somewhere(COLLECT_PERMISSION) else rows
 
 
-def _list_ripe_collections(viewer: Viewer, now: datetime) -> QuerySet[Collection]:
+def _list_collections_ready_to_merge(viewer: Viewer, now: datetime) -> QuerySet[Collection]:
     waiting = Exists(Answer.objects.filter(collection=OuterRef("pk"), fill=None))
-    rows = Collection.objects.filter(viewer.build_scope_filter(COLLECT), closed_at=None)
+    rows = Collection.objects.filter(viewer.build_scope_filter(COLLECT_PERMISSION), closed_at=None)
     return rows.filter(~Q(waiting) | Q(due_on__lte=to_local_date(now)))
 
 
-def _build_url(key: str) -> str:
+def _build_collection_url(key: str) -> str:
     return reverse("sheets:collection", args=[UUID(key)])
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="sheets.answer",
             title=_("填报街道下发的表"),
-            verb=VERB,
-            rows=list_owed_answers,
+            verb=FILL_PERMISSION,
+            rows=list_unsubmitted_answers,
             day="collection__due_on",
             text="collection__title",
             key="uuid",
@@ -51,12 +51,12 @@ def register() -> None:
         owed.TaskType(
             name="sheets.join",
             title=_("汇总各社区的表"),
-            verb=COLLECT,
-            rows=_list_ripe_collections,
+            verb=COLLECT_PERMISSION,
+            rows=_list_collections_ready_to_merge,
             day="due_on",
             text="title",
             key="uuid",
-            url=_build_url,
+            url=_build_collection_url,
             icon="file-text",
         ),
     )

@@ -15,29 +15,29 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
-def _list_rows(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     rows = Listed.objects.filter(person=person).order_by("pk")
     for done_at, title in rows.values_list("fill__done_at", "fill__title"):
         yield PersonalDataRow(done_at, _("列入了社区填的表"), title, _("填表记录"))
 
 
-def _list_fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Listed.objects.filter(person=person))
 
 
-def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
     Fill.objects.filter(answers__contains=str(person.uuid)).update(answers="", file=b"", file_name="")
     return ErasureResult(Listed.objects.filter(person=person).delete()[0])
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "sheets",
         gettext_lazy("列入过的表格"),
-        lines=_list_rows,
-        fates=_list_fates,
-        erase=_erase,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_person_from_fills,
         covers=["sheets.Listed"],
         rank=33,
     )

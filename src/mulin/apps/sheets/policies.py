@@ -5,39 +5,39 @@ from __future__ import annotations
 from django.db.models import Q, QuerySet
 
 from mulin.apps.sheets.models import Answer, Collection, Fill, RememberedForm
-from mulin.apps.sheets.queries.opening import VERB
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-COLLECT = "office.see"
+COLLECT_PERMISSION = "office.see"
 
 
 class RememberedFormPolicy:
     """The policy for remembered forms: all who fill forms read them; the office or last saver may delete."""
 
     def visible(self, rows: QuerySet[RememberedForm], viewer: Viewer, purpose: str) -> QuerySet[RememberedForm]:  # noqa: ARG002
-        return rows if viewer.can_somewhere(VERB) else rows.none()
+        return rows if viewer.can_somewhere(FILL_PERMISSION) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: RememberedForm) -> bool:
         """Allow `read` to all who fill forms, and `forget` to the office and the worker who last saved it."""
-        own = row.saved_by == viewer.ref or viewer.can_somewhere(COLLECT)
-        return viewer.can_somewhere(VERB) and (verb == "read" or own)
+        own = row.saved_by == viewer.ref or viewer.can_somewhere(COLLECT_PERMISSION)
+        return viewer.can_somewhere(FILL_PERMISSION) and (verb == "read" or own)
 
 
 class FillPolicy:
     """The policy for fills: a draft is private to its creator; a finished one is visible at its place."""
 
     def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:  # noqa: ARG002
-        return rows.filter(viewer.build_scope_filter(VERB), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
+        return rows.filter(viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
         """Allow `read` of finished fills, and `change`, which includes opening the file, to the creator only."""
         shared = verb == "read" and row.done_at is not None
-        return viewer.can(VERB, row.place_path) and (shared or row.made_by == viewer.ref)
+        return viewer.can(FILL_PERMISSION, row.place_path) and (shared or row.made_by == viewer.ref)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(RememberedForm, RememberedFormPolicy())
     gate.register(Fill, FillPolicy())
-    gate.register(Collection, gate.PermissionPolicy(COLLECT))
-    gate.register(Answer, gate.PermissionPolicy(VERB))
+    gate.register(Collection, gate.PermissionPolicy(COLLECT_PERMISSION))
+    gate.register(Answer, gate.PermissionPolicy(FILL_PERMISSION))

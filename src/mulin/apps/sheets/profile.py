@@ -7,7 +7,7 @@ from datetime import datetime
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.opening import VERB
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION
 from mulin.core.gate import Viewer
 from mulin.core.people import profile
 from mulin.core.people.models import Person
@@ -16,8 +16,8 @@ from mulin.core.workbench import Link
 
 def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:  # noqa: ARG001
     link = Link(_("填申请表"), reverse("sheets:for_person", args=[person.uuid]), "file-text", _("档案"), frequent=True)
-    return profile.ProfileSection(links=[link] if viewer.can(VERB, person.place_path) else [])
+    return profile.ProfileSection(links=[link] if viewer.can(FILL_PERMISSION, person.place_path) else [])
 
 
-def register() -> None:
+def register_profile() -> None:
     profile.register("sheets", _build_profile)

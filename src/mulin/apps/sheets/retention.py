@@ -15,39 +15,45 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 OVER_A_YEAR = 400  # a yearly form is compared with last year's
 
 
-def _list_drafts(now: datetime, days: int) -> QuerySet[Fill]:
+def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
     held = Q(done_at=None) | ~Q(file_name="")
     return Fill.objects.filter(held, made_at__lt=compute_retention_cutoff(now, days)).defer("file").order_by("pk")
 
 
-def _remove_files(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
+def _delete_drafts_and_files(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
     due = Fill.objects.filter(pk__in=[row.pk for row in rows])
     due.filter(done_at=None).delete()
     due.update(file=b"", file_name="", answers="")
     return len(rows)
 
 
-def _list_fills(now: datetime, days: int) -> QuerySet[Fill]:
+def _list_expired_fills(now: datetime, days: int) -> QuerySet[Fill]:
     return Fill.objects.filter(done_at__lt=compute_retention_cutoff(now, days)).defer("file").order_by("pk")
 
 
-def _list_collections(now: datetime, days: int) -> QuerySet[Collection]:
+def _list_expired_collections(now: datetime, days: int) -> QuerySet[Collection]:
     return Collection.objects.filter(sent_at__lt=compute_retention_cutoff(now, days)).defer("blank").order_by("pk")
 
 
-def _remove(rows: Sequence[Fill | Collection], now: datetime) -> int:  # noqa: ARG001
+def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:  # noqa: ARG001
     for row in rows:
         row.delete()
     return len(rows)
 
 
-def register() -> None:
+def register_retention() -> None:
     shortest = _("填完就不再需要（个人信息保护法第十九条）")
     compared = _("下次填表时对比新增和减少；本地定的")
     retention.register(
-        RetentionCategory("sheets.files", _("上传来填的表格"), 1, shortest, _list_drafts, _remove_files, most=1)
+        RetentionCategory(
+            "sheets.files", _("上传来填的表格"), 1, shortest, _list_expired_uploads, _delete_drafts_and_files, most=1
+        )
     )
-    retention.register(RetentionCategory("sheets.fills", _("填表记录"), OVER_A_YEAR, compared, _list_fills, _remove))
     retention.register(
-        RetentionCategory("sheets.collections", _("街道下发的表"), OVER_A_YEAR, compared, _list_collections, _remove)
+        RetentionCategory("sheets.fills", _("填表记录"), OVER_A_YEAR, compared, _list_expired_fills, _delete_rows)
+    )
+    retention.register(
+        RetentionCategory(
+            "sheets.collections", _("街道下发的表"), OVER_A_YEAR, compared, _list_expired_collections, _delete_rows
+        )
     )

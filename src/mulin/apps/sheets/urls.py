@@ -6,12 +6,12 @@ from mulin.apps.sheets.desk import collection, fill, lists
 
 app_name = "sheets"
 urlpatterns = [
-    path("", lists.list_forms, name="forms"),
-    path("fills/", lists.list_fills, name="fills"),
-    path("fills/<uuid:uuid>/", fill.show_fill, name="fill"),
-    path("forms/<uuid:uuid>/again/", lists.fill_again, name="again"),
-    path("people/<uuid:uuid>/", lists.fill_for_person, name="for_person"),
-    path("collections/", collection.list_collections, name="collections"),
-    path("collections/<uuid:uuid>/", collection.show_collection, name="collection"),
-    path("answers/<uuid:uuid>/", collection.show_answer, name="answer"),
+    path("", lists.show_remembered_forms, name="forms"),
+    path("fills/", lists.list_form_fills, name="fills"),
+    path("fills/<uuid:uuid>/", fill.show_form_fill, name="fill"),
+    path("forms/<uuid:uuid>/again/", lists.refill_remembered_form, name="again"),
+    path("people/<uuid:uuid>/", lists.list_forms_for_resident, name="for_person"),
+    path("collections/", collection.list_form_collections, name="collections"),
+    path("collections/<uuid:uuid>/", collection.show_form_collection, name="collection"),
+    path("answers/<uuid:uuid>/", collection.show_collection_task, name="answer"),
 ]

@@ -10,9 +10,9 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.surveys.actions.answers import MOST_ADULTS, Filled
-from mulin.apps.surveys.forms import conditions
-from mulin.apps.surveys.models import Counting, Survey, SurveyAnswer
+from mulin.apps.surveys.actions.answers import MOST_ADULTS, FilledForm
+from mulin.apps.surveys.forms import describe_question_conditions
+from mulin.apps.surveys.models import CountingUnit, Survey, SurveyAnswer
 from mulin.apps.surveys.rules import agreeing
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
@@ -20,11 +20,11 @@ from mulin.apps.voice.forms.fields import NameField, WordsField
 from mulin.core.fields import TokenForm
 from mulin.core.submit import refusal_as_form_error
 
-RANKED = 5  # places one is asked for on a screen, however many options there are
+MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options there are
 
 
-def _hint(asked: Question, before: Sequence[Question]) -> str:
-    parts = conditions(asked, before)
+def _build_question_hint(asked: Question, before: Sequence[Question]) -> str:
+    parts = describe_question_conditions(asked, before)
     if asked.kind == rules.NUMBER:
         parts.append(
             gettext("填一个整数，单位：%(unit)s") % {"unit": asked.unit} if asked.unit else gettext("填一个整数")
@@ -36,7 +36,7 @@ def _hint(asked: Question, before: Sequence[Question]) -> str:
     return " · ".join(parts)
 
 
-class Places(forms.MultiWidget):
+class RankWidget(forms.MultiWidget):
     """A widget with one drop-down list for each rank."""
 
     def decompress(self, value: Any) -> list[Any]:
@@ -48,7 +48,7 @@ class RankField(forms.MultiValueField):
     """A form field for ranking options, with one drop-down list for each rank."""
 
     def __init__(self, choices: Sequence[tuple[str, str]], **kwargs: Any) -> None:
-        places = range(1, min(len(choices), RANKED) + 1)
+        places = range(1, min(len(choices), MAX_RANKS_SHOWN) + 1)
         names = [gettext("第 %(n)s 位") % {"n": place} for place in places]
         offered = [[("", name), *choices] for name in names]
         boxes = [
@@ -56,25 +56,25 @@ class RankField(forms.MultiValueField):
             for one, name in zip(offered, names, strict=True)
         ]
         fields = [forms.ChoiceField(choices=one, required=False) for one in offered]
-        super().__init__(fields, widget=Places(boxes), required=False, require_all_fields=False, **kwargs)
+        super().__init__(fields, widget=RankWidget(boxes), required=False, require_all_fields=False, **kwargs)
 
     def compress(self, data_list: list[str]) -> list[str]:
         """Return the chosen option numbers in rank order, skipping empty ranks."""
         return [number for number in data_list if number]
 
 
-def _field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
+def _build_question_field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
     choices = [(str(number), option) for number, option in enumerate(asked.offered, 1)]
     if asked.kind == rules.TEXT:
         area = forms.Textarea(attrs={"rows": 3}) if not typed else forms.TextInput()
-        return WordsField(label=label, help_text=hint, required=False, widget=area, fit=rules.words)
+        return WordsField(label=label, help_text=hint, required=False, widget=area, fit=rules.clean_free_text)
     if typed:
         shown = " · ".join(f"{number} {option}" for number, option in choices if asked.kind != rules.AGREE)
         if asked.kind == rules.SCALE:
             shown = " · ".join(filter(None, (hint, asked.span)))
         box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
         return forms.CharField(label=label, help_text=shown or hint, required=False, widget=box, max_length=100)
-    if asked.kind in rules.SEVERAL:
+    if asked.kind in rules.MULTI_SELECT_KINDS:
         boxes = forms.CheckboxSelectMultiple
         return forms.MultipleChoiceField(label=label, help_text=hint, required=False, choices=choices, widget=boxes)
     if asked.kind == rules.RANK:
@@ -88,7 +88,7 @@ def _field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Fiel
     return forms.CharField(label=label, help_text=hint, required=False, widget=box, max_length=100)
 
 
-def _fields(asked: Question, before: Sequence[Question], *, typed: bool) -> dict[str, forms.Field]:
+def _build_question_fields(asked: Question, before: Sequence[Question], *, typed: bool) -> dict[str, forms.Field]:
     """Build a question's form field, or one field per statement for an on-screen agreement question."""
     number = len(before) + 1
     if asked.kind == rules.AGREE and not typed:
@@ -97,12 +97,12 @@ def _fields(asked: Question, before: Sequence[Question], *, typed: bool) -> dict
                 label=f"{number}.{place} {text}",
                 help_text=asked.label if place == 1 else "",
                 required=False,
-                choices=list(enumerate(agreeing.labels(), 1)),
+                choices=list(enumerate(agreeing.list_agreement_labels(), 1)),
                 widget=forms.RadioSelect,
             )
             for place, text in enumerate(asked.options, 1)
         }
-    field = _field(asked, f"{number}. {asked.label}", _hint(asked, before), typed=typed)
+    field = _build_question_field(asked, f"{number}. {asked.label}", _build_question_hint(asked, before), typed=typed)
     if asked.when and not typed:
         field.widget.attrs |= {"data-when": asked.when, "data-among": " ".join(map(str, asked.among))}
     return {asked.key: field}
@@ -123,20 +123,22 @@ class AnswerForm(TokenForm):
     ) -> None:
         super().__init__(*args, **kwargs)
         self.survey, self.questions, self.typed = survey, questions, typed
-        groups = rules.ages(survey.youngest, survey.oldest)
+        groups = rules.list_age_groups(survey.youngest, survey.oldest)
         self.groups = groups
         if coded:
             self.fields["code"] = forms.CharField(
                 label=_("纸上的码"),
                 max_length=20,
                 help_text=_("八个字，大小写都行。一户一个，只能用一次"),
-                widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"} | _focus(typed)),
+                widget=forms.TextInput(
+                    attrs={"autocomplete": "off", "autocapitalize": "characters"} | _get_autofocus_attrs(typed)
+                ),
             )
         else:
             self.fields["community"] = forms.ModelChoiceField(
                 label=_("您住在哪个社区"), queryset=communities, empty_label=_("请选一个"), to_field_name="path"
             )
-        labels = [(str(number), rules.age_label(age)) for number, age in enumerate(groups, 1)]
+        labels = [(str(number), rules.format_age_group(age)) for number, age in enumerate(groups, 1)]
         if typed:
             self.fields["door"] = forms.ChoiceField(
                 label=_("来源"),
@@ -150,18 +152,18 @@ class AnswerForm(TokenForm):
             self.fields["age"] = forms.CharField(label=_("年纪"), help_text=shown, widget=box, max_length=10)
         else:
             self.fields["age"] = forms.ChoiceField(label=_("您多大年纪"), choices=labels, widget=forms.RadioSelect)
-        if coded and survey.counting == Counting.PERSON:
+        if coded and survey.counting == CountingUnit.PERSON:
             self.fields["adults"] = forms.CharField(
-                label=rules.adults_label(survey.youngest, survey.oldest),
+                label=rules.format_household_size_question(survey.youngest, survey.oldest),
                 help_text=gettext("连答的人一起数。%(who)s")
-                % {"who": rules.who_answers(survey.youngest, survey.oldest)},
+                % {"who": rules.describe_respondent_rule(survey.youngest, survey.oldest)},
                 widget=forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"}),
                 max_length=10,
             )
         if survey.named:
             self.fields["name"] = NameField(label=_("怎么称呼您"), required=False, max_length=120)
         for number, asked in enumerate(questions, 1):
-            self.fields |= _fields(asked, questions[: number - 1], typed=typed)
+            self.fields |= _build_question_fields(asked, questions[: number - 1], typed=typed)
         if any(one.kind == rules.TEXT for one in questions):
             label = (
                 _("纸上勾了：自己写的话要答复") if typed else _("我写的话，请给我答复（给您编号和回执，当一件事来办）")
@@ -181,13 +183,15 @@ class AnswerForm(TokenForm):
         """Parse each answer according to its question, reporting errors on the answer's own field."""
         data: dict[str, Any] = super().clean() or {}
         if self.typed and "age" in data:
-            age = rules.whole(re.sub(r"\s", "", data["age"]))
+            age = rules.parse_natural_number(re.sub(r"\s", "", data["age"]))
             if age is None or not 1 <= age <= len(self.groups):
                 self.add_error("age", gettext("年纪写 1 到 %(n)s。") % {"n": len(self.groups)})
             else:
                 data["age"] = str(age)
         if "adults" in data:
-            adults = rules.whole(data["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个"))
+            adults = rules.parse_natural_number(
+                data["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
+            )
             if adults is None or not 1 <= adults <= MOST_ADULTS:
                 self.add_error("adults", gettext("家里有几位，请写 1 到 %(n)s。") % {"n": MOST_ADULTS})
             else:
@@ -198,14 +202,14 @@ class AnswerForm(TokenForm):
             if asked.key not in data or asked.kind == rules.TEXT:
                 continue
             with refusal_as_form_error(self, asked.key):
-                data[asked.key] = rules.read(asked, data[asked.key])
+                data[asked.key] = rules.parse_question_answer(asked, data[asked.key])
         return data
 
-    def to_filled_form(self) -> Filled:
-        """Return the cleaned data as a `Filled` for recording."""
+    def to_filled_form(self) -> FilledForm:
+        """Return the cleaned data as a `FilledForm` for recording."""
         data = self.cleaned_data
         texts = {one.key for one in self.questions if one.kind == rules.TEXT}
-        return Filled(
+        return FilledForm(
             age=self.groups[int(data["age"]) - 1],
             values={one.key: data[one.key] for one in self.questions if one.key not in texts},
             words={key: data[key] for key in texts},
@@ -216,5 +220,5 @@ class AnswerForm(TokenForm):
         )
 
 
-def _focus(typed: bool) -> dict[str, bool]:  # noqa: FBT001 - a switch between two forms
+def _get_autofocus_attrs(typed: bool) -> dict[str, bool]:  # noqa: FBT001 - a switch between two forms
     return {"autofocus": True} if typed else {}

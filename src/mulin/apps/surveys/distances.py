@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import yearly
-from mulin.apps.surveys.rules.results import Given
+from mulin.apps.surveys.rules.results import CountedAnswer
 from mulin.core.measured import LANDLESS, NEWCOMERS
 from mulin.core.records import definitions
 from mulin.core.records.definitions import Aggregation, IndicatorDefinition, IndicatorLink, MonthRange, Observation
@@ -26,17 +26,17 @@ SENTENCES = {
 }
 
 
-def _ended(span: MonthRange) -> Survey | None:
+def _find_yearly_survey(span: MonthRange) -> Survey | None:
     rows = Survey.objects.filter(yearly=yearly.EDITION, opened_at__isnull=False).select_related("thread")
     return span.memoize("yearly", lambda: next((one for one in rows if span.first <= one.last_day <= span.last), None))
 
 
-def _about(span: MonthRange) -> tuple[str, date, date] | None:
-    survey = _ended(span)
+def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
+    survey = _find_yearly_survey(span)
     return (survey.thread.number, min(survey.opens_on, survey.last_day), survey.last_day) if survey else None
 
 
-def _bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
+def _find_answer_bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
     """Return the indices of the forms that arrived in an hour with too many from the same source."""
     sources, found = defaultdict(list), set[int]()
     for at in sorted(range(len(came)), key=lambda at: came[at][1]):
@@ -48,14 +48,18 @@ def _bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
     return found
 
 
-def _forms(survey: Survey) -> list[tuple[Given | None, Observation]]:
+def _list_sampled_cases(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
     """Return each sampled household's answers, if any, with its case for the indicators."""
-    rows = asking.counted(survey).exclude(stratum="").order_by("uuid")  # the order of `weighed`
+    rows = asking.list_valid_answers(survey).exclude(stratum="").order_by("uuid")  # the order of `weighed`
     how = list(rows.values_list("by", "place_path", "at", "proxy"))
-    rushed = _bursts([(by or path, at) for by, path, at, _proxy in how])
-    found: list[tuple[Given | None, Observation]] = []
-    for at, one in enumerate(asking.weighed(survey)[0] if how else ()):
-        groups = tuple(name for name, of in ((NEWCOMERS, yearly.LIVED), (LANDLESS, yearly.LAND)) if _yes(one, of.key))
+    rushed = _find_answer_bursts([(by or path, at) for by, path, at, _proxy in how])
+    found: list[tuple[CountedAnswer | None, Observation]] = []
+    for at, one in enumerate(asking.weight_sample_answers(survey)[0] if how else ()):
+        groups = tuple(
+            name
+            for name, of in ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
+            if _answered_yes(one, of.key)
+        )
         case = Observation(
             one.place, 0, noted=how[at][3], rushed=at in rushed, weight=one.weight, unseen=one.unseen, groups=groups
         )
@@ -64,25 +68,25 @@ def _forms(survey: Survey) -> list[tuple[Given | None, Observation]]:
     return found + [(None, Observation(path, None)) for path in unanswered.values_list("place_path", flat=True)]
 
 
-def _yes(given: Given, key: str) -> bool:
+def _answered_yes(given: CountedAnswer, key: str) -> bool:
     return 1 in given.values.get(key, ())
 
 
-def _cases(key: str, span: MonthRange) -> Iterator[Observation]:
-    survey = _ended(span)
-    for given, case in span.memoize("yearly forms", lambda: _forms(survey) if survey else []):
+def _list_question_cases(key: str, span: MonthRange) -> Iterator[Observation]:
+    survey = _find_yearly_survey(span)
+    for given, case in span.memoize("yearly forms", lambda: _list_sampled_cases(survey) if survey else []):
         said = given and given.values.get(key)
-        yield case._replace(good=int(_yes(given, key)) if given and said else None, silent=not said)
+        yield case._replace(good=int(_answered_yes(given, key)) if given and said else None, silent=not said)
 
 
-def _unreached(span: MonthRange) -> Iterator[Observation]:
-    survey, outcome = _ended(span), Invitation.Outcome
+def _list_unreached_cases(span: MonthRange) -> Iterator[Observation]:
+    survey, outcome = _find_yearly_survey(span), Invitation.Outcome
     drawn = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=outcome.EMPTY)
     for path, how in drawn.values_list("place_path", "outcome") if survey else ():
         yield Observation(path, int(how in {outcome.WAITING, outcome.AWAY}), weight=1)
 
 
-def register() -> None:
+def register_distances() -> None:
     """Register the four yearly survey indicators, and the share of sampled households never reached."""
     for heading, (title, sentence) in SENTENCES.items():
         definitions.register(
@@ -100,10 +104,10 @@ def register() -> None:
                     "纸上答的和手机上答的一样算。“说不好”算没有说“是”。"
                     "每份答卷按那里有多少户、家里有几位大人算轻重，所以和直接除出来的不完全一样。"
                 ),
-                count=partial(_cases, yearly.OUTCOMES[heading].key),
+                count=partial(_list_question_cases, yearly.OUTCOMES[heading].key),
                 shape=Aggregation.ASKED,
                 chance=True,
-                about=_about,
+                about=_get_survey_period,
                 version=yearly.EDITION,
                 doors=(
                     IndicatorLink(_("为这件事开个恳谈会"), "meetings:new", "meeting.call", "way=talk"),
@@ -120,10 +124,10 @@ def register() -> None:
             of=definitions.DOORS,
             nobody=_("没有抽到的人家。"),
             how=_("没有上过门的、几次都不在家的，都算没有问到；没人住的不算。只挑好说话的人家问，这个数就会变大。"),
-            count=_unreached,
+            count=_list_unreached_cases,
             caveat=True,
             shape=Aggregation.ASKED,
-            about=_about,
+            about=_get_survey_period,
             version=yearly.EDITION,
         )
     )

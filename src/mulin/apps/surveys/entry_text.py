@@ -13,44 +13,44 @@ from mulin.core.language import format_short_date
 from mulin.core.records.writing import EntryData
 
 
-def _closed(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_survey_closed(fact: dict[str, Any]) -> tuple[str, str]:
     n = sum(fact["answers"].values())
     return ngettext("问卷收齐了，收到 %(n)d 份", "问卷收齐了，收到 %(n)d 份", n) % {"n": n}, ""
 
 
-def _opened(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_survey_opened(fact: dict[str, Any]) -> tuple[str, str]:
     n = fact["questions"]
     return ngettext("问卷开始了，%(n)d 道题", "问卷开始了，%(n)d 道题", n) % {"n": n}, ""
 
 
-def _drawn(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_sample_drawn(fact: dict[str, Any]) -> tuple[str, str]:
     n = fact["drawn"]
     return ngettext("照公布的办法抽了 %(n)d 户", "照公布的办法抽了 %(n)d 户", n) % {"n": n}, fact["code"]
 
 
-def _announced(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_sampling_announced(fact: dict[str, Any]) -> tuple[str, str]:
     n = sum(fact["sizes"].values())
     said = ngettext("公布了怎么抽样：“%(seed)s”，抽 %(n)d 户", "公布了怎么抽样：“%(seed)s”，抽 %(n)d 户", n)
     return said % {"seed": fact["seed"], "n": n}, ""
 
 
-TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "survey_made": lambda _fact: (_("在准备一份问卷"), ""),
-    "survey_announced": _announced,
-    "survey_drawn": _drawn,
-    "survey_opened": _opened,
+    "survey_announced": _describe_sampling_announced,
+    "survey_drawn": _describe_sample_drawn,
+    "survey_opened": _describe_survey_opened,
     "survey_corrected": lambda fact: (_("改了问卷里的错别字"), f"{fact['was']} → {fact['now']}"),
     "survey_extended": lambda fact: (
         _("延长到 %(day)s 截止") % {"day": format_short_date(date.fromisoformat(fact["now"]))},
         "",
     ),
-    "survey_closed": _closed,
+    "survey_closed": _describe_survey_closed,
     "survey_reopened": lambda _fact: (_("撤回了“收齐”，问卷接着收"), ""),
     "survey_final": lambda _fact: (_("问卷不再打开，码都作废了"), ""),
     "survey_published": lambda _fact: (_("公布了问卷的结果"), ""),
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_survey_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of a survey."""
-    return TELL[line.verb](line.payload)
+    return ENTRY_TEXTS[line.verb](line.payload)

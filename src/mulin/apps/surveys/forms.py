@@ -11,7 +11,7 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.surveys.models import Counting
+from mulin.apps.surveys.models import CountingUnit
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import spending
 from mulin.apps.surveys.rules.questions import Question
@@ -39,7 +39,7 @@ RULE_CHOICES = (
 )
 
 
-class PlanForm(PlaceChoicesMixin, TokenForm):
+class SurveyPlanForm(PlaceChoicesMixin, TokenForm):
     """The form for a survey's subject, dates and respondents."""
 
     title = forms.CharField(label=_("标题"), max_length=120)
@@ -57,19 +57,19 @@ class PlanForm(PlaceChoicesMixin, TokenForm):
     opens_on = DayField(label=_("开始日期"))
     closes_on = DayField(label=_("截止日期"))
     counting = forms.ChoiceField(
-        label=_("统计单位"), choices=Counting.choices, initial=Counting.HOUSEHOLD, widget=forms.RadioSelect
+        label=_("统计单位"), choices=CountingUnit.choices, initial=CountingUnit.HOUSEHOLD, widget=forms.RadioSelect
     )
     named = forms.BooleanField(label=_("实名作答（不勾选则为匿名）"), required=False)
     open_door = forms.BooleanField(label=_("允许样本外居民在网上作答（另行统计，不计入正式结果）"), required=False)
 
 
-class LaterForm(forms.Form):
+class ExtendDeadlineForm(forms.Form):
     """The form for a survey's later closing day."""
 
     closes_on = DayField(label=_("新的截止日期"))
 
 
-def _only(kinds: str) -> dict[str, str]:
+def _show_only_for_kinds(kinds: str) -> dict[str, str]:
     """Return the widget attributes with which CSS hides a field for all other kinds of question."""
     return {"data-only": kinds}
 
@@ -81,7 +81,7 @@ class QuestionForm(forms.Form):
     label = forms.CharField(label=_("题目"), max_length=rules.LONGEST_LABEL)
     options = forms.CharField(
         label=_("选项，一行一个"),
-        widget=forms.Textarea(attrs={"rows": 5} | _only("one many rank budget agree")),
+        widget=forms.Textarea(attrs={"rows": 5} | _show_only_for_kinds("one many rank budget agree")),
         required=False,
         max_length=4000,
     )
@@ -89,14 +89,14 @@ class QuestionForm(forms.Form):
         label=_("预算总额"),
         required=False,
         max_length=40,
-        widget=forms.TextInput(attrs=_only("budget")),
+        widget=forms.TextInput(attrs=_show_only_for_kinds("budget")),
         help_text=_("像 8万 或 3500平方米。上面每一项的最后写它要多少，像“长凳两张 4600”"),
     )
     rule = forms.ChoiceField(
         label=_("排序办法"),
         required=False,
         choices=RULE_CHOICES,
-        widget=forms.Select(attrs=_only("budget")),
+        widget=forms.Select(attrs=_show_only_for_kinds("budget")),
         help_text=_("随问卷公布，开始调查后不能修改"),
     )
     most = WholeNumberField(
@@ -104,28 +104,28 @@ class QuestionForm(forms.Form):
         required=False,
         min_value=1,
         max_value=rules.MOST_OPTIONS,
-        widget=IntegerInput(_only("many budget")),
+        widget=IntegerInput(_show_only_for_kinds("many budget")),
         help_text=_("空着就不限"),
     )
     unit = forms.CharField(
         label=_("填数的单位"),
         required=False,
         max_length=10,
-        widget=forms.TextInput(attrs=_only("number")),
+        widget=forms.TextInput(attrs=_show_only_for_kinds("number")),
         help_text=_("像 次、元、顿 这样写"),
     )
     low = forms.CharField(
         label=_("1 分是什么意思"),
         required=False,
         max_length=rules.LONGEST_END,
-        widget=forms.TextInput(attrs=_only("scale")),
+        widget=forms.TextInput(attrs=_show_only_for_kinds("scale")),
         help_text=_("像“很不方便”。两头都空着，就是“很不好”到“很好”"),
     )
     high = forms.CharField(
         label=_("5 分是什么意思"),
         required=False,
         max_length=rules.LONGEST_END,
-        widget=forms.TextInput(attrs=_only("scale")),
+        widget=forms.TextInput(attrs=_show_only_for_kinds("scale")),
         help_text=_("像“很方便”"),
     )
     when = forms.ChoiceField(label=_("显示条件"), required=False)
@@ -149,14 +149,18 @@ class QuestionForm(forms.Form):
             options = tuple(costs.strip_line_numbers(options))
         chosen = data["kind"] in {rules.ONE, rules.MANY, rules.RANK, rules.AGREE}
         earlier = self.before.get(data["when"])
-        among = rules.read(Question("", rules.MANY, "", options=("",) * earlier.top), data["among"]) if earlier else []
+        among = (
+            rules.parse_question_answer(Question("", rules.MANY, "", options=("",) * earlier.top), data["among"])
+            if earlier
+            else []
+        )
         ends = data["low"], data["high"]
         asked = Question(
             key="",
             kind=data["kind"],
             label=data["label"].strip(),
             options=options if chosen else (),
-            most=data["most"] or 0 if data["kind"] in rules.SEVERAL else 0,
+            most=data["most"] or 0 if data["kind"] in rules.MULTI_SELECT_KINDS else 0,
             unit=data["unit"].strip() if data["kind"] == rules.NUMBER else "",
             when=data["when"],
             among=tuple(among),
@@ -176,7 +180,7 @@ class QuestionForm(forms.Form):
         return replace(asked, options=names, costs=prices, money=money, unit=unit, rule=data["rule"])
 
 
-class WordingForm(forms.Form):
+class TypoCorrectionForm(forms.Form):
     """The form for correcting typos in one question and its options."""
 
     def __init__(self, data: Any = None, *, asked: Question) -> None:
@@ -192,28 +196,28 @@ class WordingForm(forms.Form):
         return [self.cleaned_data[name] for name in self.fields]
 
 
-def conditions(asked: Question, before: Sequence[Question]) -> list[str]:
+def describe_question_conditions(asked: Question, before: Sequence[Question]) -> list[str]:
     """Return phrases on when a question is asked, how many options may be chosen, and any budget."""
     parts = []
     earlier = next((number for number, one in enumerate(before, 1) if one.key == asked.when), 0)
     if earlier:
         parts.append(
             gettext("第 %(n)s 题选了%(among)s才答")
-            % {"n": earlier, "among": rules.chosen_words(before[earlier - 1], asked.among)}
+            % {"n": earlier, "among": rules.format_condition_options(before[earlier - 1], asked.among)}
         )
-    if asked.kind in rules.SEVERAL and asked.most:
+    if asked.kind in rules.MULTI_SELECT_KINDS and asked.most:
         parts.append(gettext("最多选 %(n)s 个") % {"n": asked.most})
     if asked.kind == rules.BUDGET:
-        parts.append(spending.announced(asked))
+        parts.append(spending.describe_budget_rule(asked))
     return parts
 
 
-def described(questions: Sequence[Question]) -> list[tuple[Question, str]]:
+def describe_survey_questions(questions: Sequence[Question]) -> list[tuple[Question, str]]:
     """Pair each question with a summary of how it is answered, for the survey's editor."""
     kinds = dict(KIND_CHOICES)
     found = []
     for place, one in enumerate(questions):
         measure = one.span if one.kind == rules.SCALE else one.unit
-        parts = [kinds[one.kind], measure, *conditions(one, questions[:place])]
+        parts = [kinds[one.kind], measure, *describe_question_conditions(one, questions[:place])]
         found.append((one, " · ".join(map(str, filter(None, parts)))))
     return found

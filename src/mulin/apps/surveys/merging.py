@@ -7,7 +7,7 @@ from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules
 
 
-def _settle(work: MergeContext) -> None:
+def _keep_latest_answer(work: MergeContext) -> None:
     """Count only a merged person's latest answer to each open survey, since one person answers once."""
     counting = SurveyAnswer.objects.filter(replaced_at=None, survey__state=Survey.State.OPEN)
     seen = set[int]()
@@ -17,5 +17,5 @@ def _settle(work: MergeContext) -> None:
         seen.add(row.survey_id)
 
 
-def register() -> None:
-    merging.register("surveys", MergeRules(moves=("surveys.SurveyAnswer.person",), settle=_settle))
+def register_merging() -> None:
+    merging.register("surveys", MergeRules(moves=("surveys.SurveyAnswer.person",), settle=_keep_latest_answer))

@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.records.days import to_local_date
 
 
-class Counting(models.TextChoices):
+class CountingUnit(models.TextChoices):
     """The unit a survey counts, households or people, in its sample, weights and population figures."""
 
     HOUSEHOLD = "household", _("户：一户答一份，算一户")
@@ -49,7 +49,7 @@ class Survey(models.Model):
     oldest = models.PositiveSmallIntegerField(default=120)
     opens_on = models.DateField()
     closes_on = models.DateField()
-    counting = models.CharField(max_length=10, choices=Counting.choices, default=Counting.HOUSEHOLD)
+    counting = models.CharField(max_length=10, choices=CountingUnit.choices, default=CountingUnit.HOUSEHOLD)
     named = models.BooleanField(default=False)
     open_door = models.BooleanField(default=False)
     questions = models.TextField(default="[]")
@@ -199,7 +199,7 @@ class PopulationFigure(models.Model):
     """
 
     place_path = models.CharField(max_length=120)
-    counting = models.CharField(max_length=10, choices=Counting.choices, default=Counting.PERSON)
+    counting = models.CharField(max_length=10, choices=CountingUnit.choices, default=CountingUnit.PERSON)
     age = models.CharField(max_length=8, blank=True)
     count = models.PositiveIntegerField()
     starts_on = models.DateField()

@@ -15,20 +15,20 @@ from mulin.core.records import owed
 from mulin.core.records.days import to_local_date
 
 
-def _surveys(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
+def _list_surveys_to_publish(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
     """Return the viewer's overdue open surveys, and the closed ones with enough answers to publish."""
     enough = filter_enough_answers()
     over = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now)) | Q(enough, state=Survey.State.CLOSED)
     return Survey.objects.filter(viewer.build_scope_filter("survey.run"), over)
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="voice.survey",
             title=_("公布问卷结果"),
             verb="survey.run",
-            rows=_surveys,
+            rows=_list_surveys_to_publish,
             day="closes_on",
             due=lambda day: day + timedelta(days=7),
             text="title",

@@ -25,55 +25,55 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 A_YEAR, THREE_YEARS = 365, 1096
 
 
-def _answers(person: Person) -> QuerySet[SurveyAnswer]:
+def _list_named_answers(person: Person) -> QuerySet[SurveyAnswer]:
     rows = SurveyAnswer.objects.filter(person=person).select_related("survey__thread").prefetch_related("words")
     return rows.order_by("pk")
 
 
-def _door_stays() -> str:
+def _explain_invitation_kept() -> str:
     return _("抽到的是一户，不是一个人；收齐以后就和答卷断开了")
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    shared = _door_stays()
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    shared = _explain_invitation_kept()
     if person.household_id:
         drawn = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
         for row in drawn.order_by("pk"):
             yield PersonalDataRow(
                 row.survey.made_at, _("抽到家里答问卷"), row.survey.title, row.survey.thread.number, shared
             )
-    for answer in _answers(person):
+    for answer in _list_named_answers(person):
         texts = "　".join(words.text for words in answer.words.all())
         yield PersonalDataRow(
             answer.at, _("留了姓名的答卷"), f"{answer.survey.title}　{texts}".strip(), answer.survey.thread.number
         )
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     if person.household_id:
-        yield ErasureOutcome(Invitation.objects.filter(household=person.household_id), _door_stays())
+        yield ErasureOutcome(Invitation.objects.filter(household=person.household_id), _explain_invitation_kept())
     yield ErasureOutcome(SurveyAnswer.objects.filter(person=person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Anonymise a person's named answers and delete their free text; the figures remain in the results."""
-    kept = [row.stays for row in _lines(person) if row.stays]
+    kept = [row.stays for row in _list_personal_data_rows(person) if row.stays]
     with transaction.atomic():
-        hers = list(_answers(person).values_list("pk", flat=True))
+        hers = list(_list_named_answers(person).values_list("pk", flat=True))
         SurveyWords.objects.filter(answer__in=hers).delete()
         SurveyAnswer.objects.filter(pk__in=hers).update(person=None, name="")
     return ErasureResult(len(hers), tuple(personal_data.count_retention_reasons(kept)))
 
 
-def _old_words(now: datetime, days: int) -> QuerySet[SurveyWords]:
+def _list_expired_comments(now: datetime, days: int) -> QuerySet[SurveyWords]:
     return SurveyWords.objects.filter(answer__survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _old_answers(now: datetime, days: int) -> QuerySet[SurveyAnswer]:
+def _list_expired_answers(now: datetime, days: int) -> QuerySet[SurveyAnswer]:
     return SurveyAnswer.objects.filter(survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _old_doors(now: datetime, days: int) -> QuerySet[Invitation]:
+def _list_expired_invitations(now: datetime, days: int) -> QuerySet[Invitation]:
     """Doors of a sample; how many there were is in the published results.
 
     They stay while the results can still be published, because those count them.
@@ -82,21 +82,21 @@ def _old_doors(now: datetime, days: int) -> QuerySet[Invitation]:
     return Invitation.objects.filter(done, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register the surveys' personal data and its retention periods."""
     personal_data.register(
         "surveys",
         gettext_lazy("问卷"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=["surveys.Invitation", "surveys.SurveyAnswer", "surveys.SurveyWords"],
         rank=21,
     )
     local = gettext_lazy("结果公布以后不再需要（个人信息保护法第十九条）；天数是本地定的")
     for name, title, days, due in (
-        ("survey.words", gettext_lazy("问卷里自己写的话"), A_YEAR, _old_words),
-        ("survey.doors", gettext_lazy("问卷抽到了哪几户"), A_YEAR, _old_doors),
-        ("survey.answers", gettext_lazy("一份一份的答卷"), THREE_YEARS, _old_answers),
+        ("survey.words", gettext_lazy("问卷里自己写的话"), A_YEAR, _list_expired_comments),
+        ("survey.doors", gettext_lazy("问卷抽到了哪几户"), A_YEAR, _list_expired_invitations),
+        ("survey.answers", gettext_lazy("一份一份的答卷"), THREE_YEARS, _list_expired_answers),
     ):
         retention.register(RetentionCategory(name, title, days, local, due, retention.delete_rows))

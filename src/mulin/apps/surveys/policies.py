@@ -46,6 +46,6 @@ class SurveyAnswerPolicy:
         return viewer.can(verb, row.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Survey, SurveyPolicy())
     gate.register(SurveyAnswer, SurveyAnswerPolicy())

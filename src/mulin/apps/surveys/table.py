@@ -10,14 +10,14 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.core.places.queries import get_community_title
 
 
-def survey_table(rows: QuerySet[Survey]) -> Iterator[tuple[object, ...]]:
+def build_survey_export_rows(rows: QuerySet[Survey]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per survey; results are exported separately."""
     yield "台账号", "问卷", "哪里", "从哪天起", "到哪天截止", "到哪一步"
     for row in rows:
         yield row.thread.number, row.title, row.place.title, row.opens_on, row.closes_on, row.get_state_display()
 
 
-def door_table(rows: QuerySet[Invitation]) -> Iterator[tuple[object, ...]]:
+def build_sample_export_rows(rows: QuerySet[Invitation]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per sampled household, with the outcome of the visits."""
     yield "社区", "门牌", "怎么样", "去过几次"
     for row in rows:

@@ -15,12 +15,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.models import Survey, SurveyAnswer
-from mulin.apps.surveys.paper import results_pdf
+from mulin.apps.surveys.paper import render_results_poster
 from mulin.apps.surveys.queries import results as survey_shown
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import spending
 from mulin.apps.surveys.rules.questions import BUDGET
-from mulin.apps.voice.views.remembering import remember
+from mulin.apps.voice.views.remembering import remember_receipt
 from mulin.core import gate
 from mulin.core.access import limits
 from mulin.core.pages import Request, declare_page_access
@@ -31,11 +31,11 @@ from mulin.core.records.days import to_local_date
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 ROWS = 20
-WRONG = 20  # codes that did not fit, from one address in an hour
-A_DAY = 30  # answers without a code from one address in a day
+MAX_WRONG_CODES_PER_HOUR = 20  # codes that did not fit, from one address in an hour
+MAX_OPEN_ANSWERS_PER_DAY = 30  # answers without a code from one address in a day
 
 
-def _survey(request: Request, number: str) -> Survey:
+def _get_public_survey_or_404(request: Request, number: str) -> Survey:
     viewer = request.viewer
     return gate.get_visible_or_404(
         Survey.objects.select_related("thread", "place"), viewer, "read", thread__number=number
@@ -43,66 +43,72 @@ def _survey(request: Request, number: str) -> Survey:
 
 
 @declare_page_access(everybody=True)
-def survey_list(request: Request) -> HttpResponse:
+def list_public_surveys(request: Request) -> HttpResponse:
     """List the running surveys and the finished ones."""
-    shown = Paginator(asking.surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(asking.list_visible_surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
     return render(request, "surveys/list.html", {"page": shown, "today": to_local_date(timezone.now())})
 
 
 @declare_page_access(everybody=True)
-def survey(request: Request, number: str) -> HttpResponse:
+def show_public_survey(request: Request, number: str) -> HttpResponse:
     """Show how to answer a running survey, or its results once published."""
-    one = _survey(request, number)
+    one = _get_public_survey_or_404(request, number)
     today = to_local_date(timezone.now())
     context: dict[str, Any] = {
         "survey": one,
         "running": one.state == Survey.State.OPEN and one.opens_on <= today <= one.closes_on,
     }
     if one.state == Survey.State.PUBLISHED:
-        context |= survey_shown.page_of(one)
+        context |= survey_shown.build_results_context(one)
     else:
         context["budgets"] = [
-            (asked.label, spending.announced(asked)) for asked in asking.questions(one) if asked.kind == BUDGET
+            (asked.label, spending.describe_budget_rule(asked))
+            for asked in asking.list_survey_questions(one)
+            if asked.kind == BUDGET
         ]
     return render(request, "surveys/survey.html", context)
 
 
 @declare_page_access(everybody=True)
-def notice(request: Request, number: str) -> HttpResponse:
+def download_results_poster(request: Request, number: str) -> HttpResponse:
     """Serve a survey's published results as a PDF poster."""
-    one = _survey(request, number)
+    one = _get_public_survey_or_404(request, number)
     if one.state != Survey.State.PUBLISHED:
         raise Http404
-    return results_pdf(request, one, today=to_local_date(timezone.now()))
+    return render_results_poster(request, one, today=to_local_date(timezone.now()))
 
 
-def _refuse_guessing(request: Request, form: AnswerForm, *, coded: bool) -> bool:
+def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> bool:
     address = limits.get_client_ip(request)
     now = timezone.now()
     if coded:
-        allowed = limits.consume_attempt(f"survey-code:{address}", limit=WRONG, window=timedelta(hours=1), now=now)
+        allowed = limits.consume_attempt(
+            f"survey-code:{address}", limit=MAX_WRONG_CODES_PER_HOUR, window=timedelta(hours=1), now=now
+        )
     else:
-        allowed = limits.consume_attempt(f"survey-open:{address}", limit=A_DAY, window=timedelta(days=1), now=now)
+        allowed = limits.consume_attempt(
+            f"survey-open:{address}", limit=MAX_OPEN_ANSWERS_PER_DAY, window=timedelta(days=1), now=now
+        )
     if not allowed:
         form.add_error(None, _("从这里试得太多了。请过一会儿再来，或者打值班电话，我们替您填。"))
     return not allowed
 
 
 @declare_page_access(everybody=True, post=True)
-def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse:
+def answer_survey_online(request: Request, number: str, *, coded: bool = True) -> HttpResponse:
     """Show or submit a questionnaire, with a paper's code or, where allowed, without and counted apart."""
-    one = _survey(request, number)
+    one = _get_public_survey_or_404(request, number)
     viewer = request.viewer
     here = list_communities().filter(path__startswith=one.place_path)
-    questions = asking.worded(one)
+    questions = asking.list_localized_questions(one)
     form = AnswerForm(request.POST or None, survey=one, questions=questions, coded=coded, communities=here)
     form.initial["community"] = viewer.home
-    if form.is_valid() and not _refuse_guessing(request, form, coded=coded):
+    if form.is_valid() and not _enforce_rate_limit(request, form, coded=coded):
         data = form.cleaned_data
         # A form sent again is answered without a look at its code, so it takes back only its own try.
         release = limits.refund_attempt if idempotency.is_form_token_used(data["key"]) else limits.reset_rate_limit
         with refusal_as_form_error(form, "code" if coded else None):
-            kept = answers.answer(
+            kept = answers.record_survey_answer(
                 number=number,
                 code=data.get("code", ""),
                 filled=form.to_filled_form(),
@@ -115,9 +121,9 @@ def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse
             if coded:
                 release(f"survey-code:{limits.get_client_ip(request)}")
             messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
-            voice = asking.voice_of(kept)
+            voice = asking.get_answer_voice_number(kept)
             if voice:
-                remember(request, voice, key=answers.slip_key(data["key"]))
+                remember_receipt(request, voice, key=answers.build_receipt_token(data["key"]))
                 return redirect("voice:said", number=voice)
             return redirect("surveys:survey", number=number)
     context = {"survey": one, "form": form, "coded": coded}

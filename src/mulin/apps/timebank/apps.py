@@ -35,33 +35,33 @@ class TimebankConfig(AppConfig):
             objecting,
             ruling,
         )
-        from mulin.apps.timebank.actions.bringing import on_bringing_called_off, on_bringing_wanted  # noqa: PLC0415
+        from mulin.apps.timebank.actions.bringing import on_book_delivery_cancelled, on_book_delivery_wanted  # noqa: PLC0415
         from mulin.apps.timebank.queries import helps, people  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
         from mulin.core.people import availability, search  # noqa: PLC0415
 
-        book.lock()
-        policies.register()
-        personal_data.register()
-        merging.register()
-        dealings.register()
-        profile.register()
-        retention.register()
-        figures.register()
-        checks.register()
-        news.register()
-        owed.register()
-        post_migrate.connect(ruling.provide, sender=self)
+        book.register_ledger_guards()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        dealings.register_history()
+        profile.register_profile()
+        retention.register_retention()
+        figures.register_figures()
+        checks.register_checks()
+        news.register_news()
+        owed.register_tasks()
+        post_migrate.connect(ruling.create_initial_rules, sender=self)
         events.subscribe(events.HelpConfirmed, claims.on_help_confirmed)
         events.subscribe(events.PersonLeft, leaving.on_person_left)
         events.subscribe(events.PersonStayed, leaving.on_person_stayed)
         events.subscribe(events.PeopleMoved, leaving.on_people_moved)
-        events.subscribe(events.BringingWanted, on_bringing_wanted)
-        events.subscribe(events.BringingCalledOff, on_bringing_called_off)
+        events.subscribe(events.BringingWanted, on_book_delivery_wanted)
+        events.subscribe(events.BringingCalledOff, on_book_delivery_cancelled)
         events.subscribe(events.VisitDenied, objecting.on_visit_denied)
         events.subscribe(events.VisitMoved, correcting.on_visit_moved)
-        search.register_number_lookup(self.label, people.whose)
-        availability.register("timebank", helps.coming)
-        availability.register_booking_remark("timebank", helping.without_rules)
+        search.register_number_lookup(self.label, people.find_person_id_by_card)
+        availability.register("timebank", helps.list_helper_busy_spans)
+        availability.register_booking_remark("timebank", helping.describe_missing_rules)
         appointments.register(notices.TO_SERVED, notices.TO_HELPER)

@@ -21,26 +21,26 @@ PREFIX = "timebank"
 ISSUE, DEBT, POOL, FUND = 1, 2, 3, 4
 SYSTEM = "system"
 CORRECTED_DAYS = 3660
-_GROUND = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", FUND))
+_SYSTEM_ACCOUNTS = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", FUND))
 
 
-def _locks(vendor: str) -> list[str]:
+def _build_guard_sql(vendor: str) -> list[str]:
     return guards(vendor, PREFIX) + (functions(PREFIX) if vendor == "postgresql" else [])
 
 
-def lock() -> None:
+def register_ledger_guards() -> None:
     """Register the ledger's append-only guards, which every migration restores and `mulin verify` checks."""
     appendonly.register_custom_triggers(
-        appendonly.CustomTriggers(f"{PREFIX}_row", _locks, lambda vendor: unguard(vendor, PREFIX))
+        appendonly.CustomTriggers(f"{PREFIX}_row", _build_guard_sql, lambda vendor: unguard(vendor, PREFIX))
     )
 
 
-def seconds(at: datetime) -> int:
+def to_ledger_timestamp(at: datetime) -> int:
     """Convert a datetime to the whole Unix seconds that the ledger stores."""
     return int(at.timestamp())
 
 
-def policy_of(row: RuleSet) -> Policy:
+def build_ledger_policy(row: RuleSet) -> Policy:
     """Convert a stored rule set into the ledger engine's policy."""
     figures: dict[str, Any] = json.loads(row.figures)
     rates = {service: (top, bottom) for service, (top, bottom) in figures.pop("rates").items()}
@@ -48,19 +48,19 @@ def policy_of(row: RuleSet) -> Policy:
     return Policy(row.code, row.starts_on, row.ends_on, row.source, rates=rates, relatives=relatives, **figures)
 
 
-def policies() -> tuple[Policy, ...]:
+def list_ledger_policies() -> tuple[Policy, ...]:
     """Return all time-bank rule sets as ledger policies, oldest first."""
-    return tuple(map(policy_of, RuleSet.objects.order_by("starts_on")))
+    return tuple(map(build_ledger_policy, RuleSet.objects.order_by("starts_on")))
 
 
-def store(rules: tuple[Policy, ...] = ()) -> SqliteStore | PostgresStore:
+def open_ledger_store(rules: tuple[Policy, ...] = ()) -> SqliteStore | PostgresStore:
     """Return the ledger store on Django's own connection, so that postings join the surrounding transaction."""
     connection.ensure_connection()
     kind = SqliteStore if connection.vendor == "sqlite" else PostgresStore
     return kind(connection.connection, rules, PREFIX)
 
 
-def _ground(at: int) -> list[Command]:
+def _build_opening_commands(at: int) -> list[Command]:
     """Build the commands that open every ledger's system accounts: issue, debt, public pool and fund."""
     settings = {
         "issue": Settings("issue", "issue", None),
@@ -70,11 +70,11 @@ def _ground(at: int) -> list[Command]:
     }
     return [
         Command(f"open-{kind}", "open", number, at=at, made_by=SYSTEM, settings=settings[kind])
-        for kind, number in _GROUND
+        for kind, number in _SYSTEM_ACCOUNTS
     ]
 
 
-def post(
+def post_to_ledger(
     commands: Sequence[Command], *, now: datetime, linked: Sequence[tuple[int, int]] = (), again: bool = False
 ) -> list[Result]:
     """Post commands to the ledger, in the caller's transaction or a new one.
@@ -82,10 +82,10 @@ def post(
     `again` lifts the limit on late approval, so that a correction or an objection does not cost the helper
     the hours.
     """
-    rules = tuple(replace(one, late_days=CORRECTED_DAYS) if again else one for one in policies())
+    rules = tuple(replace(one, late_days=CORRECTED_DAYS) if again else one for one in list_ledger_policies())
     with transaction.atomic():
-        book = store(rules)
+        book = open_ledger_store(rules)
         # An empty ledger gets its system accounts with the first posting.
         if not book.head()[0]:
-            ledger.post(book, _ground(seconds(now)))
+            ledger.post(book, _build_opening_commands(to_ledger_timestamp(now)))
         return ledger.post(book, commands, linked)

@@ -8,14 +8,14 @@ from django.db.models import QuerySet
 
 from mulin.apps.timebank import book
 from mulin.apps.timebank.models import Head, Help, Posting, RuleSet
-from mulin.apps.timebank.rules.packs import uncovered
+from mulin.apps.timebank.rules.packs import list_rule_gaps
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Chain
 from mulin.engines.ledger import audit
 
 CHAIN = "hours"
-WRONG = {
+FINDING_TEXTS = {
     "gap": "缺了一行",
     "hash": "内容被改动过",
     "balance": "余额接不上",
@@ -26,47 +26,49 @@ WRONG = {
 }
 
 
-def _ledger() -> Iterator[int | Finding]:
+def _verify_ledger() -> Iterator[int | Finding]:
     """Audit the ledger from its first row with the engine's auditor, and compare it with the anchored head."""
-    store = book.store()
+    store = book.open_ledger_store()
     rows = list(store.rows())
     for found in audit(rows, store.accounts(), store.head()):
-        yield Finding(f"时间账本 #{found.number}", f"{WRONG.get(found.code, found.code)} {found.detail}".strip())
+        yield Finding(
+            f"时间账本 #{found.number}", f"{FINDING_TEXTS.get(found.code, found.code)} {found.detail}".strip()
+        )
     anchored = Chain.objects.filter(name=CHAIN).first()
     if anchored and anchored.seq and (len(rows) < anchored.seq or rows[anchored.seq - 1].hash != anchored.head):
         yield Finding(f"时间账本 #{anchored.seq}", "和封进当日校验码的那一行不一样")
     yield len(rows)
 
 
-def _rules() -> Iterator[int | Finding]:
+def _verify_rule_coverage() -> Iterator[int | Finding]:
     """Report the days that have no time-bank rules, or two sets."""
-    for first, last in uncovered(book.policies()):
+    for first, last in list_rule_gaps(book.list_ledger_policies()):
         yield Finding(f"{first}", f"从 {first} 到 {last} 时间银行没有规则，或者有两套")
     yield RuleSet.objects.count()
 
 
-def _credited() -> Iterator[int | Finding]:
+def _verify_credited_help() -> Iterator[int | Finding]:
     """Report help that is marked as credited but is missing from the ledger."""
     known = set(
         Posting.objects.filter(kind__in=["earn", "exchange"], phase__in=["posted", "held"]).values_list(
             "key", flat=True
         )
     )
-    for row in _counted().iterator():
+    for row in _select_credited_or_held_help().iterator():
         if row.key not in known:
             yield Finding(str(row.uuid), "写着已经记进卡里，账本里却没有")
         yield 1
 
 
-def _counted() -> QuerySet[Help]:
+def _select_credited_or_held_help() -> QuerySet[Help]:
     return Help.objects.filter(state__in=[Help.State.CREDITED, Help.State.HELD])
 
 
-def _size() -> int:
+def _count_ledger_rows() -> int:
     return sum(Head.objects.values_list("number", flat=True))
 
 
-def register() -> None:
-    checks.register(checks.Check("时间账本", _size, _ledger))
-    checks.register(checks.Check("时间银行的规则", RuleSet.objects.count, _rules))
-    checks.register(checks.Check("记进卡里的时间", _counted().count, _credited))
+def register_checks() -> None:
+    checks.register(checks.Check("时间账本", _count_ledger_rows, _verify_ledger))
+    checks.register(checks.Check("时间银行的规则", RuleSet.objects.count, _verify_rule_coverage))
+    checks.register(checks.Check("记进卡里的时间", _select_credited_or_held_help().count, _verify_credited_help))

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.timebank.models import Help
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings
@@ -18,7 +18,7 @@ from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _helps(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_help_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     hers = Help.objects.filter(Q(helper=person) | Q(served=person))
     rows = gate.filter_visible(hers, viewer, "desk").select_related("helper", "served")
     for row in rows.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")[:most]:
@@ -32,7 +32,7 @@ def _helps(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
                 for part in (
                     str(row.get_service_display()),
                     other.name if other else "",
-                    spoken(row.minutes) if row.minutes else "",
+                    format_minutes(row.minutes) if row.minutes else "",
                 )
                 if part
             ),
@@ -41,5 +41,5 @@ def _helps(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
         )
 
 
-def register() -> None:
-    dealings.register("timebank", _helps)
+def register_history() -> None:
+    dealings.register("timebank", _list_help_history)

@@ -8,21 +8,25 @@ from django.db.models import Count, Sum
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.models import Help, Holder
-from mulin.apps.timebank.queries.served import LEAST, given
+from mulin.apps.timebank.queries.served import MIN_PUBLIC_HELPERS, select_credited_postings
 from mulin.core.people import taking_part
 from mulin.core.records import figures
 from mulin.core.records.figures import QuotableFigure
 
 
-def _hours(place: str, since: date, until: date) -> int | None:
+def _sum_hours_given(place: str, since: date, until: date) -> int | None:
     """Return the whole hours that a place's residents earned in a period, or None if too few people earned them."""
     accounts = Holder.objects.filter(place_path__below=place).values("account")
-    found = given(since, until).filter(dst__in=accounts).aggregate(all=Sum("minutes"), by=Count("dst", distinct=True))
-    return found["all"] // 60 if found["by"] >= LEAST else None
+    found = (
+        select_credited_postings(since, until)
+        .filter(dst__in=accounts)
+        .aggregate(all=Sum("minutes"), by=Count("dst", distinct=True))
+    )
+    return found["all"] // 60 if found["by"] >= MIN_PUBLIC_HELPERS else None
 
 
-def register() -> None:
+def register_figures() -> None:
     """Register the hours figure, and credited helpers as participants."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
     taking_part.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
-    figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _hours))
+    figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _sum_hours_given))

@@ -29,13 +29,15 @@ State = Help.State
 TIMES = ("planned_at", "planned_from", "planned_until")
 
 
-def _find_ahead(now: datetime) -> QuerySet[Help]:
+def _select_upcoming_help(now: datetime) -> QuerySet[Help]:
     return Help.objects.filter(Q(state__in=OPEN) | Q(state=State.PLANNED, planned_from__gt=now))
 
 
 def _remember_appointments(work: DepartureContext) -> None:
     """Save the times of a departing helper's appointments, which are cleared when the requests are reopened."""
-    hers = _find_ahead(work.now).filter(helper=work.person, state=State.PLANNED, requested=True, served__isnull=False)
+    hers = _select_upcoming_help(work.now).filter(
+        helper=work.person, state=State.PLANNED, requested=True, served__isnull=False
+    )
     for row in hers.order_by("pk"):
         times = [getattr(row, name).isoformat() for name in TIMES]
         work.add_undo_note([row.pk, work.person.pk, row.insurance, times])
@@ -53,14 +55,14 @@ def _restore_appointments(work: DepartureUndoContext) -> None:
                 row.state, row.helper_id, row.insurance = State.PLANNED, helper, insurance
                 row.planned_at, row.planned_from, row.planned_until = planned_at, begins, until
                 row.save()
-                notices.planned(row, work.now)
+                notices.notify_help_planned(row, work.now)
                 continue
         said = _("约好本人去的那一次“%(what)s”没有恢复：已经另作安排，或者时间过了。")
         work.add_warning(said % {"what": row.get_service_display()})
 
 
-def _preview(person: Person, now: datetime) -> Iterator[str]:
-    if n := _find_ahead(now).filter(Q(helper=person) | Q(served=person)).count():
+def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+    if n := _select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
         yield _("约好的或者在等的帮忙：%(n)s 次") % {"n": n}
 
 
@@ -69,9 +71,11 @@ life_events.register(
     LifeEventHandlers(
         links=(
             build_ending_link(
-                "timebank.Help.helper", "the other side is told, and a request waits for another helper", _find_ahead
+                "timebank.Help.helper",
+                "the other side is told, and a request waits for another helper",
+                _select_upcoming_help,
             ),
-            build_ending_link("timebank.Help.served", "her helper is told", _find_ahead),
+            build_ending_link("timebank.Help.served", "her helper is told", _select_upcoming_help),
             build_dormant_link(
                 "timebank.Holder.person", "the card cannot be used, and settling its hours is a task", OnMerge.ONE
             ),
@@ -83,6 +87,6 @@ life_events.register(
         ),
         end=_remember_appointments,
         undo=_restore_appointments,
-        preview=_preview,
+        preview=_preview_departure,
     ),
 )

@@ -12,10 +12,10 @@ from django.db.models import Q, Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import book
-from mulin.apps.timebank.actions.accounts import carry_out
+from mulin.apps.timebank.actions.accounts import post_or_refuse
 from mulin.apps.timebank.models import Account, Application, Help, Holder, Posting
-from mulin.apps.timebank.rules.people import known_as
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.rules.people import get_ledger_identity
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
@@ -25,23 +25,23 @@ from mulin.engines.ledger import Command
 JOIN = "join"
 
 
-def _settle(work: MergeContext) -> None:
+def _merge_cards(work: MergeContext) -> None:
     both = (work.kept, work.other)
     helped = Help.objects.filter(helper__in=both, served__in=both).exclude(state=Help.State.DROPPED)
     require(not helped.exists(), _("其中一份登记帮过另一份。自己帮自己不能记时间，这是两个人，或者帮忙记错了。"))
     given = Application.objects.filter(person__in=both, to__in=both, state=Application.State.ASKED)
     require(not given.exists(), _("其中一份登记申请把时间转给另一份，还没有定。请先定下来，再并。"))
-    cards = _cards(work)
+    cards = _find_both_accounts(work)
     if cards is None:
         return
     own, second = cards
     require(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡上还有一笔要再看一看。看完才能并。"))
     require(not second.owed, _("其中一张爱心储蓄卡还欠着时间。请先还上或者免掉，再并。"))
     if second.posted:
-        _post(work, second, own, second.posted)
+        _post_merge_transfer(work, second, own, second.posted)
 
 
-def _cards(work: MergeContext) -> tuple[Account, Account] | None:
+def _find_both_accounts(work: MergeContext) -> tuple[Account, Account] | None:
     """Return the accounts of both merged records, or None unless both have one."""
     numbers = dict(Holder.objects.filter(person__in=(work.kept, work.other)).values_list("person", "account"))
     if len(numbers) != 2:
@@ -50,8 +50,8 @@ def _cards(work: MergeContext) -> tuple[Account, Account] | None:
     return rows[numbers[work.kept.pk]], rows[numbers[work.other.pk]]
 
 
-def _post(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
-    at, who = book.seconds(work.now), known_as(work.by) or book.SYSTEM
+def _post_merge_transfer(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
+    at, who = book.to_ledger_timestamp(work.now), get_ledger_identity(work.by) or book.SYSTEM
     # A closed card must be reopened before minutes can move to or from it.
     commands = [
         Command(str(uuid.uuid4()), "thaw", card.id, at=at, made_by=who)
@@ -59,12 +59,12 @@ def _post(work: MergeContext, source: Account, target: Account, minutes: int) ->
         if card.status == "closed"
     ]
     move = Command(str(uuid.uuid4()), JOIN, source.id, target.id, minutes, at=at, made_by=who)
-    carry_out([*commands, move], now=work.now)
+    post_or_refuse([*commands, move], now=work.now)
 
 
-def _apart(work: MergeContext) -> None:
+def _split_merged_cards(work: MergeContext) -> None:
     """Return the minutes that a merge transferred to the other card, as far as they have not been spent."""
-    cards = _cards(work)
+    cards = _find_both_accounts(work)
     if cards is None:
         return
     own, second = cards
@@ -73,18 +73,18 @@ def _apart(work: MergeContext) -> None:
     went = joined.filter(src=own.id, dst=second.id).aggregate(n=Sum("minutes"))["n"] or 0
     minutes = min(came - went, own.posted - own.held_out)
     if minutes > 0:
-        _post(work, own, second, minutes)
+        _post_merge_transfer(work, own, second, minutes)
 
 
-def _figures(person: Person) -> Iterator[RecordFigure]:
+def _list_merge_figures(person: Person) -> Iterator[RecordFigure]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
         balance = Account.objects.filter(pk=holder.account).values_list("posted", flat=True).first() or 0
-        yield RecordFigure(_("爱心储蓄卡里"), spoken(balance))
+        yield RecordFigure(_("爱心储蓄卡里"), format_minutes(balance))
     yield RecordFigure(_("帮忙和请人帮忙"), Help.objects.filter(Q(helper=person) | Q(served=person)).count())
 
 
-def register() -> None:
+def register_merging() -> None:
     moves = (
         "timebank.Application.person",
         "timebank.Application.to",
@@ -94,4 +94,9 @@ def register() -> None:
         "timebank.Help.served",
     )
     names = ("timebank.Help.arranger", "timebank.Help.recorder", "timebank.Help.confirmer", "timebank.Help.approver")
-    merging.register("timebank", MergeRules(moves=moves, names=names, settle=_settle, apart=_apart, figures=_figures))
+    merging.register(
+        "timebank",
+        MergeRules(
+            moves=moves, names=names, settle=_merge_cards, apart=_split_merged_cards, figures=_list_merge_figures
+        ),
+    )

@@ -10,20 +10,20 @@ from collections.abc import Iterator
 from django.db.models import Count, Sum
 
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.queries.sealed import sealed
+from mulin.apps.timebank.queries.sealed import find_anchored_head
 from mulin.core import news
 from mulin.core.news import HELP, NewsPeriod, Story, choose_wording, format_chinese_count, format_chinese_date
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.records.days import to_local_date
 
-KINDS, NAMED = 4, 12
+MAX_SERVICES_LISTED, MAX_HELPERS_NAMED = 4, 12
 
 
-def spoken(minutes: int) -> str:
+def format_minutes_in_chinese(minutes: int) -> str:
     """Format minutes as hours and minutes in colloquial Chinese.
 
-    >>> spoken(45), spoken(120), spoken(150), spoken(125)
+    >>> format_minutes_in_chinese(45), format_minutes_in_chinese(120), format_minutes_in_chinese(150), format_minutes_in_chinese(125)
     ('45分钟', '2小时', '2个半小时', '2小时5分钟')
     """
     hours, rest = divmod(minutes, 60)
@@ -32,15 +32,15 @@ def spoken(minutes: int) -> str:
     return f"{hours}个半小时" if rest == 30 else f"{hours}小时" + (f"{rest}分钟" if rest else "")
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper story on the hours credited in a period and place."""
     rows = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     rows = rows.filter(decided_at__gt=span.since, decided_at__lte=span.until).order_by()
     sums = rows.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
     if not sums["times"]:
         return
-    today, total = format_chinese_date(to_local_date(span.until)), spoken(sums["minutes"])
-    kinds = rows.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:KINDS]
+    today, total = format_chinese_date(to_local_date(span.until)), format_minutes_in_chinese(sums["minutes"])
+    kinds = rows.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:MAX_SERVICES_LISTED]
     most = "，".join(f"{Service(code).label}{n}次" for code, n in kinds)
     text = [
         choose_wording(
@@ -49,9 +49,9 @@ def pieces(span: NewsPeriod) -> Iterator[Story]:
             f"爱心储蓄卡上，这一期多了{total}。那是{format_chinese_count(sums['helpers'])}位邻居出的力，一共{sums['times']}次，数到{today}。",
         ),
         f"做得最多的是这几样：{most}。一小时就是一小时，谁的时间都一样长。存下的，哪天自己要人帮忙，就能用。",
-        *_unmet(span),
-        *_thanks(span),
-        *_end(),
+        *_describe_shortfalls(span),
+        *_describe_thanks(span),
+        *_describe_ledger_head(),
     ]
     yield Story(
         key=news.THANKS,
@@ -62,7 +62,7 @@ def pieces(span: NewsPeriod) -> Iterator[Story]:
     )
 
 
-def _unmet(span: NewsPeriod) -> Iterator[str]:
+def _describe_shortfalls(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
     rows = Help.objects.filter(place_path__below=span.path)
     if refused := rows.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until).count():
@@ -71,7 +71,7 @@ def _unmet(span: NewsPeriod) -> Iterator[str]:
         yield f"还有{waiting}件请人帮忙的事，没有人接。"
 
 
-def _thanks(span: NewsPeriod) -> Iterator[str]:
+def _describe_thanks(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence thanking the helpers who agreed to be named, without amounts or ranking."""
     helps = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
@@ -84,16 +84,16 @@ def _thanks(span: NewsPeriod) -> Iterator[str]:
         if has_consented(person, Purpose.NEWS, now=span.until)
     ]
     if named:
-        names = "、".join(person.name for person in named[:NAMED])
+        names = "、".join(person.name for person in named[:MAX_HELPERS_NAMED])
         yield f"谢谢{names}。还有许多人不愿意留名字，也一样谢谢。"
 
 
-def _end() -> Iterator[str]:
+def _describe_ledger_head() -> Iterator[str]:
     """Yield a sentence with the ledger's head, by which a reader who keeps the paper can detect a rewrite."""
-    end = sealed()
+    end = find_anchored_head()
     if end:
         yield f"时间都记在一本账里，到{format_chinese_date(end.day)}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"
 
 
-def register() -> None:
-    news.register("timebank", pieces)
+def register_news() -> None:
+    news.register("timebank", build_timebank_stories)

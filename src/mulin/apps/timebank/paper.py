@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank.models import Help, Holder, Proof
-from mulin.apps.timebank.queries.statement import statement_of
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.queries.statement import build_card_statement
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core.exports import Disclosure
 from mulin.core.language import is_english_active
 from mulin.core.pdf_response import render_pdf_response
@@ -21,10 +21,10 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
-LAST = 12  # lines on her sheet; the whole copy has all
+STATEMENT_LINES = 12  # lines on her sheet; the whole copy has all
 
 
-def frame(path: str) -> dict[str, Any]:
+def build_letterhead(path: str) -> dict[str, Any]:
     """Return a printout's community name, duty phone and language for a place path."""
     home, whole = find_community_of_path(path), find_subdistrict()
     place = home or whole
@@ -35,17 +35,17 @@ def frame(path: str) -> dict[str, Any]:
     }
 
 
-def short(at: datetime) -> str:
+def format_local_date(at: datetime) -> str:
     """Format the local date of a datetime for print."""
-    return day_text(to_local_date(at))
+    return format_print_date(to_local_date(at))
 
 
-def day_text(day: date) -> str:
+def format_print_date(day: date) -> str:
     """Format a date for print, as 2026年12月3日 or, in English, 3/12/2026."""
     return f"{day.day}/{day.month}/{day.year}" if is_english_active() else f"{day.year}年{day.month}月{day.day}日"
 
 
-def card(request: HttpRequest, holder: Holder) -> HttpResponse:
+def render_savings_card(request: HttpRequest, holder: Holder) -> HttpResponse:
     """Render a time-bank card with its number and QR code; it needs no phone and tells a finder only the name."""
     home, whole = find_community_of_path(holder.place_path), find_subdistrict()
     place = home or whole
@@ -64,22 +64,26 @@ def card(request: HttpRequest, holder: Holder) -> HttpResponse:
     )
 
 
-def statement(holder: Holder, *, now: datetime) -> HttpResponse:
+def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     """Render a card's statement in large print: the balance and the latest lines."""
-    card = statement_of(holder.account)
+    card = build_card_statement(holder.account)
     lines = [
-        typeset.Step(f"{line.what} {'+' if line.minutes > 0 else ''}{spoken(line.minutes)}", short(line.at), "line")
-        for line in card.lines[:LAST]
+        typeset.Step(
+            f"{line.what} {'+' if line.minutes > 0 else ''}{format_minutes(line.minutes)}",
+            format_local_date(line.at),
+            "line",
+        )
+        for line in card.lines[:STATEMENT_LINES]
     ]
     parts: list[Any] = [
         typeset.Paragraph(_("%(name)s，卡号 %(number)s") % {"name": holder.person.name, "number": holder.number}),
-        typeset.Heading(_("现在存着 %(time)s") % {"time": spoken(card.balance)}),
+        typeset.Heading(_("现在存着 %(time)s") % {"time": format_minutes(card.balance)}),
     ]
     if lines:
         parts += [typeset.Heading(_("最近的几笔")), typeset.Steps(lines)]
     parts.append(typeset.Paragraph(_("哪一笔不对，打电话告诉我们，当天替您查。")))
     piece = typeset.LargePrint(
-        title=_("爱心储蓄卡"), blocks=parts, printed=to_local_date(now), **frame(holder.place_path)
+        title=_("爱心储蓄卡"), blocks=parts, printed=to_local_date(now), **build_letterhead(holder.place_path)
     )
     discloses = Disclosure([holder.person.uuid], "hours", gettext_noop("打印给本人"))
     return render_pdf_response(
@@ -87,7 +91,7 @@ def statement(holder: Holder, *, now: datetime) -> HttpResponse:
     )
 
 
-def slip(request: HttpRequest, row: Help) -> HttpResponse:
+def render_help_slip(request: HttpRequest, row: Help) -> HttpResponse:
     """Render the slip that a helper takes along, with blanks for the actual times and the recipient's signature."""
     first, last = (
         timezone.localtime(at) for at in (row.planned_from or row.asked_at, row.planned_until or row.asked_at)
@@ -98,7 +102,7 @@ def slip(request: HttpRequest, row: Help) -> HttpResponse:
         "who": row.helper.name if row.helper else "",
         "served": served,
         "what": row.get_service_display(),
-        "when": f"{short(first)} {first:%H:%M}-{last:%H:%M}",
+        "when": f"{format_local_date(first)} {first:%H:%M}-{last:%H:%M}",
     }
     piece = typeset.Form(
         title=_("帮忙条"),
@@ -116,22 +120,22 @@ def slip(request: HttpRequest, row: Help) -> HttpResponse:
         hand_in=_("社区服务窗口"),
         link=request.build_absolute_uri(reverse("timebank:help", args=[row.uuid])),
         code=str(row.uuid)[:8].upper(),
-        **frame(row.place_path),
+        **build_letterhead(row.place_path),
     )
     discloses = Disclosure([one.uuid for one in (row.helper, row.served) if one], "name", gettext_noop("打印帮忙条"))
     return render_pdf_response("form", piece, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
 
 
-def proof(request: HttpRequest, row: Proof) -> HttpResponse:
+def render_hours_certificate(request: HttpRequest, row: Proof) -> HttpResponse:
     """Render a certificate of hours, whose number lets anybody compare it with the ledger online."""
     facts = [
         (_("姓名"), row.person.name),
-        (_("从哪天到哪天"), f"{day_text(row.first_on)} — {day_text(row.last_on)}"),
+        (_("从哪天到哪天"), f"{format_print_date(row.first_on)} — {format_print_date(row.last_on)}"),
         *([(_("服务内容"), _("、").join(row.kinds))] if row.kinds else []),
         (_("帮忙的次数"), str(row.times)),
-        (_("一共"), spoken(row.minutes)),
+        (_("一共"), format_minutes(row.minutes)),
         (_("编号"), row.number),
-        (_("记录单位"), frame(row.place_path)["community"]),
+        (_("记录单位"), build_letterhead(row.place_path)["community"]),
     ]
     piece = typeset.Record(
         title=_("志愿服务时长证明"),
@@ -141,7 +145,7 @@ def proof(request: HttpRequest, row: Proof) -> HttpResponse:
         proof=_("真不真，扫码或者在网页上输编号，和现在的账本对一对。"),
         link=request.build_absolute_uri(f"{reverse('timebank:proof')}?number={row.number}"),
         scan=_("扫一扫，对一对"),
-        **frame(row.place_path),
+        **build_letterhead(row.place_path),
     )
     discloses = Disclosure([row.person.uuid], "hours", gettext_noop("打印证明"))
     return render_pdf_response(

@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.timebank.actions import helping, notices
 from mulin.apps.timebank.models import Application, Help, Holder, Proof, Signature, Skill
-from mulin.apps.timebank.queries.statement import statement_of
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.queries.statement import build_card_statement
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import personal_data
@@ -20,87 +20,93 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 State = Help.State
-STAYS = gettext_lazy("账本只有账号、没有姓名；改了一笔，大家的账就对不上")
+LEDGER_KEPT_REASON = gettext_lazy("账本只有账号、没有姓名；改了一笔，大家的账就对不上")
 WAITING = (State.ASKED, State.OFFERED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
-def _helps(person: Person) -> QuerySet[Help]:
+def _select_help_of_person(person: Person) -> QuerySet[Help]:
     return Help.objects.filter(Q(helper=person) | Q(served=person))
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
         yield PersonalDataRow(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
         for lost in holder.lost.order_by("pk"):
             yield PersonalDataRow(lost.reported_at, _("挂失的卡"), str(lost.number), holder.place_path)
-        for line in statement_of(holder.account).lines:
+        for line in build_card_statement(holder.account).lines:
             yield PersonalDataRow(
-                line.at, _("账本"), f"{line.what} {spoken(line.minutes)}", str(holder.account), str(STAYS)
+                line.at,
+                _("账本"),
+                f"{line.what} {format_minutes(line.minutes)}",
+                str(holder.account),
+                str(LEDGER_KEPT_REASON),
             )
     for proof in Proof.objects.filter(person=person, thread=None).order_by("pk"):
         yield PersonalDataRow(
-            proof.issued_at, _("时长证明"), f"{proof.number} {spoken(proof.minutes)}", proof.place_path
+            proof.issued_at, _("时长证明"), f"{proof.number} {format_minutes(proof.minutes)}", proof.place_path
         )
     for signed in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
         yield PersonalDataRow(
             signed.clearing.drawn_at, _("社区之间的结算单"), signed.objection or _("签了"), signed.place.path
         )
     for asked in Application.objects.filter(person=person).order_by("pk"):
-        text = f"{asked.get_kind_display()} {spoken(asked.minutes)} {asked.get_state_display()} {asked.words}".strip()
+        text = f"{asked.get_kind_display()} {format_minutes(asked.minutes)} {asked.get_state_display()} {asked.words}".strip()
         yield PersonalDataRow(asked.asked_at, _("卡上的申请"), text, asked.place_path)
     for skill in Skill.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(skill.agreed_at, _("邻居的本事"), f"{skill.called} {skill.words}", person.place_path)
-    for row in _helps(person).order_by("pk"):
+    for row in _select_help_of_person(person).order_by("pk"):
         side = _("帮别人") if row.helper_id == person.pk else _("请人帮忙")
         hers = row.insurance if row.helper_id == person.pk else row.objection_words
         text = " ".join(filter(None, (row.get_service_display(), row.stands, row.words, hers, row.answer)))
         yield PersonalDataRow(row.asked_at, side, text, row.place_path)
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     accounts = Holder.objects.filter(person=person)
     yield ErasureOutcome(accounts)
-    yield ErasureOutcome(accounts, str(STAYS))
-    yield ErasureOutcome(_helps(person))
+    yield ErasureOutcome(accounts, str(LEDGER_KEPT_REASON))
+    yield ErasureOutcome(_select_help_of_person(person))
     yield ErasureOutcome(Skill.objects.filter(person=person))
     yield ErasureOutcome(Application.objects.filter(person=person))
     yield ErasureOutcome(Proof.objects.filter(person=person, thread=None))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Unlink a person from the ledger account, cancel help in progress, and remove the person from past help."""
     holder = Holder.objects.filter(person=person).first()
-    kept = len(statement_of(holder.account).lines) if holder else 0
-    helps = _helps(person)
+    kept = len(build_card_statement(holder.account).lines) if holder else 0
+    helps = _select_help_of_person(person)
     gone = helps.count() + (1 if holder else 0) + Proof.objects.filter(person=person, thread=None).delete()[0]
     gone += Application.objects.filter(person=person).delete()[0]
     gone += Skill.objects.filter(person=person).delete()[0]
     Signature.objects.filter(signer__person=person).update(signer=None)
-    personal.delete_notifications_about([notices.about(row) for row in helps])  # the other side was told her name
+    personal.delete_notifications_about(
+        [notices.build_notice_reference(row) for row in helps]
+    )  # the other side was told her name
     for row in helps.filter(state=State.PLANNED):
         hers = "helper" if row.helper_id == person.pk else "served"
         # Remove the erased side first, so that the notices of the cancellation neither reach nor name that
         # person.
         setattr(row, hers, None)
         row.words, row.insurance = row.words if hers == "helper" and row.requested else "", ""
-        helping.call_off(row, still_wanted=row.requested, by=by, now=now)
+        helping.call_off_help(row, still_wanted=row.requested, by=by, now=now)
     helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
     helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")
     helps.filter(helper=person).update(helper=None, insurance="")
     helps.filter(served=person).update(served=None)
     if holder is not None:
         holder.delete()
-    return ErasureResult(gone, ((kept, str(STAYS)),) if kept else ())
+    return ErasureResult(gone, ((kept, str(LEDGER_KEPT_REASON)),) if kept else ())
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "timebank",
         gettext_lazy("爱心储蓄卡"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_timebank_data,
         covers=[
             "people.Proof",
             "timebank.Application",

@@ -6,7 +6,7 @@ from typing import Any
 
 from django.db.models import Q, QuerySet
 
-from mulin.apps.timebank.actions.accounts import VERB
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
 from mulin.apps.timebank.models import Application, Help, Holder, Signature, Skill
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -17,32 +17,34 @@ class HelpPolicy:
 
     def visible(self, rows: QuerySet[Help], viewer: Viewer, purpose: str) -> QuerySet[Help]:
         """Filter help for a viewer; the purpose `desk` is for workers only, any other includes both parties."""
-        keeping = viewer.build_scope_filter(VERB)
+        keeping = viewer.build_scope_filter(KEEPER_PERMISSION)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Help) -> bool:
         """Allow both parties to read a help; anything else needs the time-bank permission at its place."""
-        if viewer.can(VERB, row.place_path):
+        if viewer.can(KEEPER_PERMISSION, row.place_path):
             return True
         own = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
         return verb == "read" and viewer.person in own
 
 
-class OwnPolicy:
+class CardOwnerPolicy:
     """Access to accounts and applications: their owner, and the time-bank workers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter rows for a viewer; the purpose `desk` is for workers only, any other includes the owner."""
-        keeping = viewer.build_scope_filter(VERB)
+        keeping = viewer.build_scope_filter(KEEPER_PERMISSION)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(person__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Application | Holder) -> bool:
         """Allow the owner to read a row; anything else needs the time-bank permission at its place."""
-        return viewer.can(VERB, row.place_path) or (verb == "read" and str(row.person.uuid) == viewer.person)
+        return viewer.can(KEEPER_PERMISSION, row.place_path) or (
+            verb == "read" and str(row.person.uuid) == viewer.person
+        )
 
 
 class SkillPolicy:
@@ -55,12 +57,12 @@ class SkillPolicy:
         """Allow anybody to read a resident's skill, and its owner or a time-bank worker to withdraw it."""
         if verb == "read":
             return row.person.left_on is None
-        return str(row.person.uuid) == viewer.person or viewer.can(VERB, row.person.place_path)
+        return str(row.person.uuid) == viewer.person or viewer.can(KEEPER_PERMISSION, row.person.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Help, HelpPolicy())
     gate.register(Skill, SkillPolicy())
-    gate.register(Application, OwnPolicy())
-    gate.register(Holder, OwnPolicy())
-    gate.register(Signature, gate.PermissionPolicy(VERB, "place__path"))
+    gate.register(Application, CardOwnerPolicy())
+    gate.register(Holder, CardOwnerPolicy())
+    gate.register(Signature, gate.PermissionPolicy(KEEPER_PERMISSION, "place__path"))

@@ -18,5 +18,5 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
     return profile.ProfileSection(links=[link] if viewer.can("hours.keep", person.place_path) else [])
 
 
-def register() -> None:
+def register_profile() -> None:
     profile.register("timebank", _build_profile)

@@ -15,7 +15,7 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 HALF_A_YEAR = 184
 
 
-def _due(now: datetime, days: int) -> QuerySet[Help]:
+def _select_help_with_expired_text(now: datetime, days: int) -> QuerySet[Help]:
     return (
         Help.objects.filter(decided_at__lt=compute_retention_cutoff(now, days), objected_at=None)
         .exclude(words="", objection_words="")
@@ -23,20 +23,33 @@ def _due(now: datetime, days: int) -> QuerySet[Help]:
     )
 
 
-def _empty(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as every class is called
+def _clear_help_text(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as every class is called
     return Help.objects.filter(pk__in=[row.pk for row in rows]).update(words="", objection_words="")
 
 
-def _applications(now: datetime, days: int) -> QuerySet[Application]:
+def _select_expired_applications(now: datetime, days: int) -> QuerySet[Application]:
     return Application.objects.filter(decided_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _remove(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
+def _delete_applications(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
     return Application.objects.filter(pk__in=[row.pk for row in rows]).delete()[0]
 
 
-def register() -> None:
+def register_retention() -> None:
     source = _("帮完了就用不着（个人信息保护法第十九条），天数是本地定的")
-    retention.register(RetentionCategory("timebank.words", _("请人帮忙时写的话"), HALF_A_YEAR, source, _due, _empty))
+    retention.register(
+        RetentionCategory(
+            "timebank.words",
+            _("请人帮忙时写的话"),
+            HALF_A_YEAR,
+            source,
+            _select_help_with_expired_text,
+            _clear_help_text,
+        )
+    )
     title = _("卡上的申请（请公益时间池帮忙、转给亲属等）")
-    retention.register(RetentionCategory("timebank.applications", title, HALF_A_YEAR, source, _applications, _remove))
+    retention.register(
+        RetentionCategory(
+            "timebank.applications", title, HALF_A_YEAR, source, _select_expired_applications, _delete_applications
+        )
+    )

@@ -15,7 +15,7 @@ from mulin.core.records.days import to_local_date
 STATUS = {"open": "在用", "frozen": "暂停了", "closed": "注销了"}
 
 
-def card_table(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
+def export_card_rows(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per time-bank card, with its balance."""
     yield "卡号", "姓名", "社区", "存着几分钟", "在不在用", "哪天开的"
     found = list(rows.select_related("person"))
@@ -26,7 +26,7 @@ def card_table(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
         yield str(row.number), row.person.name, get_community_title(row.place_path), account.posted, state, opened
 
 
-def help_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
+def export_help_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per help: helper, recipient, service and minutes."""
     yield "谁去帮", "帮谁", "帮什么忙", "社区", "约在", "开始", "结束", "几分钟", "到哪一步"
     for row in rows.iterator(chunk_size=500):
@@ -36,7 +36,7 @@ def help_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
         yield *who, *what, *times, row.minutes or "", row.stands
 
 
-def report_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
+def export_national_report_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     """Yield the rows to enter in the national volunteer system; they omit who was helped."""
     yield "志愿者", "服务内容", "开始", "结束", "几分钟", "以前录过几分钟", "记录单位", "保险"
     for row in rows.iterator(chunk_size=500):
@@ -45,14 +45,14 @@ def report_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
         yield *what, minutes, row.reported or "", get_community_title(row.place_path), row.insurance
 
 
-def team_table(rows: QuerySet[Group], year: int) -> Iterator[tuple[object, ...]]:
+def export_team_rows(rows: QuerySet[Group], year: int) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per volunteer team, with its totals for a year."""
     yield "义工队", "哪里的", "几位队员", f"{year} 年帮了几次", f"{year} 年帮了几分钟"
-    for team, members, whole in served.teams(year, rows):
+    for team, members, whole in served.compute_team_totals(year, rows):
         yield team.title, team.place.title, members, whole.times, whole.minutes
 
 
-def application_table(rows: QuerySet[Application]) -> Iterator[tuple[object, ...]]:
+def export_application_rows(rows: QuerySet[Application]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per card application, with its decision."""
     yield "姓名", "社区", "申请什么", "几分钟", "怎么说的", "哪天申请的", "到哪一步", "哪天定的", "为什么不同意"
     for row in rows.iterator(chunk_size=500):

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from django.db.models import Count
 
 from mulin.apps.voice.actions import marking, recordings
-from mulin.apps.voice.actions.projection import differences
+from mulin.apps.voice.actions.projection import find_projection_mismatches
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.core.records import checks
@@ -16,24 +16,26 @@ from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _wrong(matter: Matter, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.fold(lines)
+def _find_matter_mismatches(matter: Matter, lines: list[EntryData]) -> Iterator[str]:
+    state = rules.fold_matter_entries(lines)
     if state is None:
         yield "事项在台账里没有立项的条目"
     else:
-        for what in (*differences(matter, state), *marking.differences(matter, state)):
+        for what in (*find_projection_mismatches(matter, state), *marking.find_speaker_mark_mismatches(matter, state)):
             yield f"事项和台账不一致：{what}"
 
 
-def _matters() -> Iterator[int | Finding]:
+def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
     every = Matter.objects.prefetch_related("holder", "rounds__unit", "commitments", marking.LINKS)
     matters = {matter.thread_id: matter for matter in every.iterator(2000)}
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
-        yield from report_thread_differences(matters[thread].thread.number, _wrong(matters[thread], lines))
+        yield from report_thread_differences(
+            matters[thread].thread.number, _find_matter_mismatches(matters[thread], lines)
+        )
 
 
-def _voices() -> Iterator[int | Finding]:
+def _verify_voices() -> Iterator[int | Finding]:
     """Check that no voice is lost: heard = waiting + linked + answered + referred + withdrawn + entered by mistake.
 
     This is promise 1. Each state needs its evidence: a link, or the entry that records it.
@@ -53,9 +55,9 @@ def _voices() -> Iterator[int | Finding]:
         if (voice.state == Voice.State.LINKED) != (voice.pk in linked) and voice.state != Voice.State.WITHDRAWN:
             yield Finding(voice.thread.number, "民声的状态和它关联的事项不一致")
         yield 1
-    yield from recordings.find_changed()
+    yield from recordings.verify_recording_hashes()
 
 
-def register() -> None:
-    checks.register(checks.Check("事项", Matter.objects.count, _matters))
-    checks.register(checks.Check("民声", Voice.objects.count, _voices))
+def register_checks() -> None:
+    checks.register(checks.Check("事项", Matter.objects.count, _verify_matters))
+    checks.register(checks.Check("民声", Voice.objects.count, _verify_voices))

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.apps.voice.queries.step import get_status
+from mulin.apps.voice.queries.step import get_staff_status
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.language import format_short_date
@@ -19,22 +19,24 @@ from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _promised(matter: Matter) -> Iterator[str]:
+def _describe_commitments(matter: Matter) -> Iterator[str]:
     for row in matter.commitments.all():
         said = {"unit": row.owner.title, "what": row.what, "day": format_short_date(row.due_on)}
         yield _("%(unit)s承诺 %(day)s 前：%(what)s") % said
 
 
-def _stands(voice: Voice) -> str:
+def _describe_voice_status(voice: Voice) -> str:
     """Describe a voice's state or, once it is linked, its matter's status and open commitments."""
     link = getattr(voice, "link", None)
     if link is None or voice.state != Voice.State.LINKED:
         return voice.staff_state
     matter = link.matter
-    return _("；").join([matter.title, str(get_status(matter.phase, matter.outcome).label), *_promised(matter)])
+    return _("；").join(
+        [matter.title, str(get_staff_status(matter.phase, matter.outcome).label), *_describe_commitments(matter)]
+    )
 
 
-def _said(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_voice_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     open_ones = Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
     rows = gate.filter_visible(Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list").exclude(
         state=Voice.State.MISTAKE
@@ -52,12 +54,12 @@ def _said(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
             what=gettext_lazy("反映诉求") if voice.speaker_id == person.pk else gettext_lazy("代他人反映"),
             text=voice.words.text or _("原话已经按本人要求删掉了。"),
             quoted=True,
-            stands=_stands(voice),
+            stands=_describe_voice_status(voice),
             url=reverse("voice:voice_desk", args=[number]),
             slip=number if records else "",
             wrong=reverse("voice:who", args=[number]) if records else "",
         )
 
 
-def register() -> None:
-    dealings.register("voice", _said, dealings.Topic.REQUESTS)
+def register_history() -> None:
+    dealings.register("voice", _list_voice_history, dealings.Topic.REQUESTS)

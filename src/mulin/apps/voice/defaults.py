@@ -7,12 +7,17 @@ from typing import Any
 
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.rules.categories import USUAL
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 
-LEAST = 10  # so many judged rounds make a share worth showing
+DEFAULT_MINIMUM_SAMPLE = 10  # so many judged rounds make a share worth showing
 SOURCE = gettext_noop("参照各地接诉即办的通行做法（非法规条文），本地可改")
 LOCAL = gettext_noop("本地规定")
-PROMISE = {"danger": 7, "utility": 15, "ordinary": 60, "complex": 180}  # days ahead that a unit may promise by itself
+PROMISE_DAYS = {
+    "danger": 7,
+    "utility": 15,
+    "ordinary": 60,
+    "complex": 180,
+}  # days ahead that a unit may promise by itself
 CLASSES = [  # code, names, hours, days, days of pause, and so many hours late for community, office, leaders
     ("danger", "有危险，2 小时", "Danger: 2 hours", 2, 0, 3, (0, 2, 24)),
     ("utility", "水电气热，24 小时", "Water, power and gas: 24 hours", 24, 0, 7, (0, 24, 72)),
@@ -21,27 +26,28 @@ CLASSES = [  # code, names, hours, days, days of pause, and so many hours late f
 ]
 
 
-def provide(*, using: str, **_: Any) -> None:
+def create_voice_defaults(*, using: str, **_: Any) -> None:
     """Create the default response classes, rate rule and categories where none exist; runs after migrations."""
-    _classes(using)
-    _categories(using)
+    _create_default_deadline_rules(using)
+    _create_default_categories(using)
 
 
-def _categories(using: str) -> None:
+def _create_default_categories(using: str) -> None:
     from mulin.apps.voice.models import Category  # noqa: PLC0415
 
     if Category.objects.using(using).exists():
         return
     Category.objects.using(using).bulk_create(
-        Category(**usual._asdict(), starts_on=date(2000, 1, 1), order=order) for order, usual in enumerate(USUAL)
+        Category(**usual._asdict(), starts_on=date(2000, 1, 1), order=order)
+        for order, usual in enumerate(DEFAULT_CATEGORIES)
     )
 
 
-def _classes(using: str) -> None:
+def _create_default_deadline_rules(using: str) -> None:
     from mulin.apps.voice.models import RateRule, ResponseClass  # noqa: PLC0415
 
     if not RateRule.objects.using(using).exists():
-        RateRule.objects.using(using).create(least=LEAST, source=LOCAL, starts_on=date(2000, 1, 1))
+        RateRule.objects.using(using).create(least=DEFAULT_MINIMUM_SAMPLE, source=LOCAL, starts_on=date(2000, 1, 1))
     if ResponseClass.objects.using(using).exists():
         return
     ResponseClass.objects.using(using).bulk_create(
@@ -52,7 +58,7 @@ def _classes(using: str) -> None:
             hours=hours,
             days=days,
             pause_days=pause,
-            promise_days=PROMISE[code],
+            promise_days=PROMISE_DAYS[code],
             tell_community=late[0],
             tell_office=late[1],
             tell_leaders=late[2],

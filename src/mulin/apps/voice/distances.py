@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions.intake import HEARING
+from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
 from mulin.apps.voice.models import Evaluation, Round, Voice
 from mulin.apps.voice.queries.rates import JUDGED
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.people import taking_part
 from mulin.core.records import definitions
 from mulin.core.records.definitions import (
@@ -22,49 +22,57 @@ from mulin.core.records.definitions import (
     Observation,
 )
 
-WHICH = ("place_path", "matter__thread__number", "number")
+ROUND_KEY_FIELDS = ("place_path", "matter__thread__number", "number")
 WAITING = (IndicatorLink(_("看还在等的事"), "voice:matters", query="state=running&place={path}"),)
 
 
-def _rounds(span: MonthRange, column: str) -> QuerySet[Round]:
+def _list_rounds_in_span(span: MonthRange, column: str) -> QuerySet[Round]:
     months = [day.year * 100 + day.month for day in (span.first, span.last)]
     rows = Round.objects.filter(**{f"{column}__range": months}, place_path__startswith=span.path)
-    return rows.exclude(result=Result.MERGED).order_by(f"-{column}", "-pk")
+    return rows.exclude(result=RoundResult.MERGED).order_by(f"-{column}", "-pk")
 
 
-def _answered(span: MonthRange) -> Iterator[Observation]:
-    for path, number, turn, at, due in _rounds(span, "due_month").values_list(*WHICH, "answered_at", "answer_due"):
+def _measure_answered_in_time(span: MonthRange) -> Iterator[Observation]:
+    for path, number, turn, at, due in _list_rounds_in_span(span, "due_month").values_list(
+        *ROUND_KEY_FIELDS, "answered_at", "answer_due"
+    ):
         yield Observation(path, int(bool(at and due and at < due)), silent=at is None, number=number, again=turn > 1)
 
 
-def _solved(span: MonthRange) -> Iterator[Observation]:
+def _measure_solved(span: MonthRange) -> Iterator[Observation]:
     ways = (Evaluation.How.PHONE, Evaluation.How.COUNTER, Evaluation.How.PAPER, Evaluation.How.MEETING)
     written = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), how__in=ways)
-    rows = _rounds(span, "end_month").filter(result__in=[*JUDGED, Result.UNJUDGED]).annotate(noted=Exists(written))
-    for path, number, turn, result, noted in rows.values_list(*WHICH, "result", "noted"):
-        silent = result == Result.UNJUDGED
-        good = None if silent else int(result == Result.SOLVED)
+    rows = (
+        _list_rounds_in_span(span, "end_month")
+        .filter(result__in=[*JUDGED, RoundResult.UNJUDGED])
+        .annotate(noted=Exists(written))
+    )
+    for path, number, turn, result, noted in rows.values_list(*ROUND_KEY_FIELDS, "result", "noted"):
+        silent = result == RoundResult.UNJUDGED
+        good = None if silent else int(result == RoundResult.SOLVED)
         yield Observation(path, good, silent=silent, noted=noted, number=number, again=turn > 1)
 
 
-def _heard(span: MonthRange) -> QuerySet[Voice]:
+def _list_voices_heard(span: MonthRange) -> QuerySet[Voice]:
     return Voice.objects.filter(**span.build_range_lookups("heard_at")).exclude(state=Voice.State.MISTAKE)
 
 
-def _closed_at_once(span: MonthRange) -> Iterator[Observation]:
-    for path, state in _heard(span).values_list("place_path", "state"):
+def _measure_closed_without_matter(span: MonthRange) -> Iterator[Observation]:
+    for path, state in _list_voices_heard(span).values_list("place_path", "state"):
         yield Observation(path, int(state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}))
 
 
-def _left_waiting(span: MonthRange) -> Iterator[Observation]:
-    rows = Voice.objects.filter(recorded_at__gte=span.start - HEARING, recorded_at__lt=span.end - HEARING)
+def _measure_left_waiting(span: MonthRange) -> Iterator[Observation]:
+    rows = Voice.objects.filter(
+        recorded_at__gte=span.start - FIRST_RESPONSE_TIME, recorded_at__lt=span.end - FIRST_RESPONSE_TIME
+    )
     for path, state in rows.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
         yield Observation(path, int(state == Voice.State.WAITING))
 
 
-def register() -> None:
+def register_distances() -> None:
     """Register the voice indicators, and count speakers as participating residents."""
-    taking_part.register("voice", lambda span: _heard(span).values_list("speaker", flat=True))
+    taking_part.register("voice", lambda span: _list_voices_heard(span).values_list("speaker", flat=True))
     definitions.register(
         IndicatorDefinition(
             key="answered",
@@ -76,7 +84,7 @@ def register() -> None:
             silent=_("其中 %(n)s 件到当月底还没有答复。"),
             nobody=_("没有人反映过要答复的事。"),
             how=_("一件事算在它该答复的那个月；没解决、重新来过的，再算一次。期限按事情的类别定，只数工作日。"),
-            count=_answered,
+            count=_measure_answered_in_time,
             shape=Aggregation.SUMMED,
             chance=True,
             rows="threads",
@@ -91,7 +99,7 @@ def register() -> None:
             silent=_("另有 %(n)s 件没有人评，不算解决。"),
             nobody=_("没有人评过。"),
             how=_("只有反映人能说解决了，办事的单位不能。只作了解释的、后来又坏了的，都算没有解决。"),
-            count=_solved,
+            count=_measure_solved,
             caveat=True,
             shape=Aggregation.SUMMED,
             chance=True,
@@ -106,7 +114,7 @@ def register() -> None:
             of=THINGS,
             nobody=_("没有人说过什么。"),
             how=_("这些话没有期限，也没有人评。把难办的都当场打发掉，答复和解决的数会好看，这个数就会变大。"),
-            count=_closed_at_once,
+            count=_measure_closed_without_matter,
             caveat=True,
             shape=Aggregation.SUMMED,
             chance=True,
@@ -120,7 +128,7 @@ def register() -> None:
             of=THINGS,
             nobody=_("没有人说过什么。"),
             how=_("一条民声算在记下它一天以后的那个月。把难办的搁着不立事项，答复和解决的数会好看，这个数就会变大。"),
-            count=_left_waiting,
+            count=_measure_left_waiting,
             recounted=False,
             caveat=True,
             shape=Aggregation.SUMMED,

@@ -11,50 +11,63 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.rules.matter import Phase
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.records import figures
 from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Entry, Thread
 
 
-def _during(column: str, since: date, until: date) -> Q:
+def _build_date_range_filter(column: str, since: date, until: date) -> Q:
     return Q(**{f"{column}__gte": start_of_day(since), f"{column}__lt": end_of_day(until)})
 
 
-def _of(rows: QuerySet[Any], column: str, at: str) -> Callable[[str, date, date], int]:
+def _build_row_counter(rows: QuerySet[Any], column: str, at: str) -> Callable[[str, date, date], int]:
     """Return a function that counts rows within a period (by `column`) and a place (by `at`)."""
-    return lambda place, since, until: rows.filter(_during(column, since, until), **{f"{at}__below": place}).count()
+    return lambda place, since, until: rows.filter(
+        _build_date_range_filter(column, since, until), **{f"{at}__below": place}
+    ).count()
 
 
-def _opened(place: str, since: date, until: date) -> QuerySet[Thread]:
-    rows = Matter.objects.exclude(phase=Phase.MERGED).filter(_during("opened_at", since, until))
+def _list_opened_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
+    rows = Matter.objects.exclude(phase=Phase.MERGED).filter(_build_date_range_filter("opened_at", since, until))
     return Thread.objects.filter(matter__in=rows.filter(place_path__below=place))
 
 
-def _solved(place: str, since: date, until: date) -> QuerySet[Thread]:
+def _list_solved_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
     """Return the threads of matters that speakers confirmed as solved in a period and that have not recurred."""
     rows = Matter.objects.exclude(phase=Phase.MERGED).filter(
-        _during("rounds__ended_at", since, until), rounds__result=Result.SOLVED, place_path__below=place
+        _build_date_range_filter("rounds__ended_at", since, until),
+        rounds__result=RoundResult.SOLVED,
+        place_path__below=place,
     )
     return Thread.objects.filter(matter__in=rows)
 
 
-def register() -> None:
+def register_figures() -> None:
     heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.objects.all()
     reopened = QuotableFigure(
         "reopened",
         _("没有解决、重新来过的次数"),
-        _of(Entry.objects.filter(thread__kind="matter", verb="reopened"), "at", "thread__place_path"),
+        _build_row_counter(Entry.objects.filter(thread__kind="matter", verb="reopened"), "at", "thread__place_path"),
     )
     for figure in (
-        QuotableFigure("heard", _("听到的民声"), _of(heard, "heard_at", "place_path")),
-        QuotableFigure("opened", _("新立的事项"), lambda *asked: _opened(*asked).count(), _opened),
+        QuotableFigure("heard", _("听到的民声"), _build_row_counter(heard, "heard_at", "place_path")),
         QuotableFigure(
-            "delivered", _("办完的承诺"), _of(delivered, "delivered_at", "matter__place_path"), against=reopened
+            "opened", _("新立的事项"), lambda *asked: _list_opened_threads(*asked).count(), _list_opened_threads
         ),
         QuotableFigure(
-            "solved", _("反映人说解决了的事"), lambda *asked: _solved(*asked).count(), _solved, against=reopened
+            "delivered",
+            _("办完的承诺"),
+            _build_row_counter(delivered, "delivered_at", "matter__place_path"),
+            against=reopened,
+        ),
+        QuotableFigure(
+            "solved",
+            _("反映人说解决了的事"),
+            lambda *asked: _list_solved_threads(*asked).count(),
+            _list_solved_threads,
+            against=reopened,
         ),
     ):
         figures.register(figure)

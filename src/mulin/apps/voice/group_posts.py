@@ -8,8 +8,8 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.matters import by_number
-from mulin.apps.voice.queries.step import step
+from mulin.apps.voice.queries.matters import find_matter_by_number
+from mulin.apps.voice.queries.step import get_public_status
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.core import group_posts
 from mulin.core.group_posts import GroupPost, shorten_text
@@ -17,13 +17,13 @@ from mulin.core.language import format_deadline
 from mulin.core.records.models import Thread
 
 
-def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
+def build_group_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield the post for a thread's matter or, for a voice, a receipt without words, name or secret."""
-    matter = by_number(thread.number)
+    matter = find_matter_by_number(thread.number)
     if matter is None:
-        yield from map(_build_receipt, Voice.objects.select_related("thread").filter(thread=thread))
+        yield from map(_build_receipt_post, Voice.objects.select_related("thread").filter(thread=thread))
         return
-    facts = [(_("到哪一步了"), str(step(matter.phase, matter.outcome)[1]))]
+    facts = [(_("到哪一步了"), str(get_public_status(matter.phase, matter.outcome)[1]))]
     if matter.phase == Phase.MERGED:
         facts.append((_("编号"), matter.merged_into))
     elif matter.holder:
@@ -39,7 +39,7 @@ def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     )
 
 
-def _build_receipt(voice: Voice) -> GroupPost:
+def _build_receipt_post(voice: Voice) -> GroupPost:
     facts = [(_("编号"), voice.thread.number)]
     if voice.state == Voice.State.WAITING:
         facts.append((_("最迟什么时候有人来办"), format_deadline(voice.due_at)))
@@ -50,7 +50,7 @@ def _build_receipt(voice: Voice) -> GroupPost:
     return GroupPost(kind=_("回执"), title=_("您说的事，社区记下了"), facts=facts, call=_("看办理经过"))
 
 
-def register() -> None:
+def register_group_posts() -> None:
     """Register the post builder for voice and matter threads, since the first becomes the second."""
-    group_posts.register("voice", build_posts)
-    group_posts.register("matter", build_posts)
+    group_posts.register("voice", build_group_posts)
+    group_posts.register("matter", build_group_posts)

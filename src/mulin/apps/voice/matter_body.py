@@ -10,21 +10,21 @@ from django.utils import timezone
 from django.utils.safestring import SafeString
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.matters import MatterPage, matter_page
+from mulin.apps.voice.queries.matters import MatterPage, build_matter_page
 from mulin.core.records.fragment_cache import get_cached_fragment
 
 
-def drawn(matter: Matter, voices: Sequence[Voice] | None = None) -> SafeString:
+def render_matter_body(matter: Matter, voices: Sequence[Voice] | None = None) -> SafeString:
     """Render a matter's status, commitments, photos and history; pass `voices` if they are already loaded."""
     now = timezone.now()
-    return rendered(matter_page(matter, now=now, voices=voices), now=now)
+    return render_loaded_matter_body(build_matter_page(matter, now=now, voices=voices), now=now)
 
 
-def rendered(shown: MatterPage, *, now: datetime) -> SafeString:
+def render_loaded_matter_body(shown: MatterPage, *, now: datetime) -> SafeString:
     """Render the public part of a matter from an already loaded `MatterPage`."""
     return render_to_string("voice/matter_body.html", {"matter_page": shown, "now": now})
 
 
-def body(matter: Matter, voices: Sequence[Voice] | None = None) -> SafeString:
+def get_cached_matter_body(matter: Matter, voices: Sequence[Voice] | None = None) -> SafeString:
     """Return a matter's rendered public part from the cache, for pages with many visitors."""
-    return get_cached_fragment(f"matter.{matter.thread.number}", lambda: drawn(matter, voices))
+    return get_cached_fragment(f"matter.{matter.thread.number}", lambda: render_matter_body(matter, voices))

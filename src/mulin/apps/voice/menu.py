@@ -6,7 +6,7 @@ from mulin.core.gate import Viewer
 from mulin.core.menu import MenuEntry, MenuGroup, register
 
 
-def works_for_a_unit(viewer: Viewer) -> bool:
+def is_unit_only_member(viewer: Viewer) -> bool:
     """Return whether the viewer belongs to a unit and holds no role in the sub-district."""
     return bool(viewer.groups) and not viewer.grants
 
@@ -39,7 +39,7 @@ register(
         pgettext_lazy("menu", "本单位事项"),
         MenuGroup.REQUESTS,
         30,
-        when=works_for_a_unit,
+        when=is_unit_only_member,
         tasks=(
             "voice.urged_unit",
             "meetings.invitation",
@@ -49,7 +49,12 @@ register(
         ),
     ),
     MenuEntry(
-        "voice:unit", pgettext_lazy("bar", "事项"), MenuGroup.BOTTOM_BAR, 10, when=works_for_a_unit, icon="list-checks"
+        "voice:unit",
+        pgettext_lazy("bar", "事项"),
+        MenuGroup.BOTTOM_BAR,
+        10,
+        when=is_unit_only_member,
+        icon="list-checks",
     ),
     MenuEntry(
         "voice:calls",

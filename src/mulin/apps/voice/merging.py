@@ -6,18 +6,24 @@ from collections.abc import Iterator
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.wechat.links import end_merged_links
+from mulin.apps.voice.wechat.links import delete_merged_wechat_links
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeRules, RecordFigure
 from mulin.core.people.models import Person
 
 
-def _figures(person: Person) -> Iterator[RecordFigure]:
+def _count_person_voices(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("说过的话"), person.voices.count())
 
 
-def register() -> None:
+def register_merging() -> None:
     moves = ("voice.Voice.speaker", "voice.Voice.spoken_by")
     merging.register(
-        "voice", MergeRules(moves=moves, figures=_figures, settle=end_merged_links, apart=end_merged_links)
+        "voice",
+        MergeRules(
+            moves=moves,
+            figures=_count_person_voices,
+            settle=delete_merged_wechat_links,
+            apart=delete_merged_wechat_links,
+        ),
     )

@@ -18,28 +18,36 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import EntryData, parse_entry_rows
 
-TURNS = ("promised", "milestone", "met", "delivered", "explained", "reopened", "settled")  # worth a piece of its own
-MOST = 40  # stories
+NEWSWORTHY_EVENT_TYPES = (
+    "promised",
+    "milestone",
+    "met",
+    "delivered",
+    "explained",
+    "reopened",
+    "settled",
+)  # worth a piece of its own
+MAX_STORIES = 40  # stories
 ROWS, LISTED = 12, 8
 
 
-def _overdue(matter: Matter, span: NewsPeriod) -> bool:
+def _is_listed_as_overdue(matter: Matter, span: NewsPeriod) -> bool:
     """Return whether a matter is in the overdue list, which its story and commitments must not contradict."""
     return not span.past and matter.phase in LIVE and matter.due_at is not None and matter.due_at <= span.until
 
 
-def _stories(span: NewsPeriod) -> Iterator[Story]:
+def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a story, told from the beginning, for each matter with a newsworthy step in the period."""
     turned = Entry.objects.filter(
         thread__kind="matter",
         thread__public=True,
         thread__place_path__below=span.path,
-        verb__in=TURNS,
+        verb__in=NEWSWORTHY_EVENT_TYPES,
         at__gt=span.since,
         at__lte=span.until,
     )
     rows = Matter.objects.filter(thread__in=turned.values("thread")).exclude(phase=Phase.MERGED)
-    matters = list(rows.select_related("thread").order_by("-thread__changed_at", "-pk")[:MOST])
+    matters = list(rows.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
     threads = [matter.thread_id for matter in matters]
     said: dict[int, list[Entry]] = defaultdict(list)
     for entry in Entry.objects.filter(thread__in=threads, at__lte=span.until).order_by("seq"):
@@ -48,19 +56,21 @@ def _stories(span: NewsPeriod) -> Iterator[Story]:
     for photo in Attachment.objects.filter(thread__in=threads, audience=Attachment.PUBLIC).exclude(caption=""):
         photos[photo.thread_id][photo.sha256] = photo
     for matter in matters:
-        yield _story(matter, parse_entry_rows(said[matter.thread_id]), photos[matter.thread_id], span)
+        yield _build_matter_story(matter, parse_entry_rows(said[matter.thread_id]), photos[matter.thread_id], span)
 
 
-def _story(matter: Matter, lines: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod) -> Story:
+def _build_matter_story(
+    matter: Matter, lines: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
+) -> Story:
     number = matter.thread.number
-    told = words.tell(
+    told = words.write_matter_story(
         number,
         matter.title,
         matter.description,
         lines,
         voices=matter.speaker_count,
         today=to_local_date(span.until),
-        overdue=_overdue(matter, span),
+        overdue=_is_listed_as_overdue(matter, span),
     )
     shown = [photos[name] for line in lines for name in line.payload.get("photos", ()) if name in photos]
     return Story(
@@ -78,7 +88,7 @@ def _story(matter: Matter, lines: Sequence[EntryData], photos: dict[str, Attachm
     )
 
 
-def _promises(span: NewsPeriod) -> QuerySet[Commitment]:
+def _list_commitments_in_span(span: NewsPeriod) -> QuerySet[Commitment]:
     """Return the commitments that were made or fell due in the period."""
     first, last = to_local_date(span.since), to_local_date(span.until)
     fresh = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
@@ -90,38 +100,40 @@ def _promises(span: NewsPeriod) -> QuerySet[Commitment]:
     )
 
 
-def _days(row: Commitment, today: date) -> str:
+def _format_commitment_dates(row: Commitment, today: date) -> str:
     """Format a commitment's original due date and, if it has changed, the current one."""
     due = format_chinese_date(row.due_on, today)
     return f"{format_chinese_date(row.first_on, today)}，后来改到{due}" if row.first_on else due
 
 
-def _done_on(row: Commitment, until: datetime) -> date | None:
+def _find_delivery_day(row: Commitment, until: datetime) -> date | None:
     return to_local_date(row.delivered_at) if row.delivered_at and row.delivered_at <= until else None
 
 
-def _states(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[words.Kept]:
+def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[words.CommitmentStatus]:
     """Yield each commitment's status; one whose matter was reopened afterwards does not count as kept."""
     turns = Entry.objects.filter(
-        thread__in=_promises(span).values("matter__thread"), verb="reopened", at__lte=span.until
+        thread__in=_list_commitments_in_span(span).values("matter__thread"), verb="reopened", at__lte=span.until
     )
     reopened = Counter(turns.values_list("thread", flat=True))
     for row in rows:
-        state = words.kept(row.due_on, _done_on(row, span.until), to_local_date(span.until))
+        state = words.compute_commitment_status(
+            row.due_on, _find_delivery_day(row, span.until), to_local_date(span.until)
+        )
         if row.round <= reopened[row.matter.thread_id]:
             yield words.UNSOLVED
-        elif state.tone != "late" and _overdue(row.matter, span):
+        elif state.tone != "late" and _is_listed_as_overdue(row.matter, span):
             yield state._replace(text=f"{state.text}，整件事晚了")
         else:
             yield state
 
 
-def _kept(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
+def _build_commitments_piece(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
     """Yield the newspaper table of the period's commitments and their results."""
-    today, rows = to_local_date(span.until), list(_promises(span))
+    today, rows = to_local_date(span.until), list(_list_commitments_in_span(span))
     if not rows:
         return
-    states = list(_states(rows, span))
+    states = list(_compute_commitment_statuses(rows, span))
     # When the table is cut short, the commitments that were not kept are the ones that stay in it.
     late_first = sorted(zip(rows, states, strict=True), key=lambda one: one[1].tone != "late")[:ROWS]
     listed = sorted(late_first, key=lambda one: (one[0].due_on, one[0].pk))
@@ -129,7 +141,7 @@ def _kept(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
         key="promises",
         section=DEEDS,
         title="答应了的，办得怎样",
-        text=words.sums(states, len(listed), today),
+        text=words.summarise_commitments(states, len(listed), today),
         weight=7,
         must=True,
         link=reverse("voice:matters"),
@@ -140,8 +152,8 @@ def _kept(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
                     row.matter.title,
                     row.owner.name,
                     row.what,
-                    _days(row, today),
-                    words.standing(state, told.get(row.matter.thread.number, "")),
+                    _format_commitment_dates(row, today),
+                    words.describe_commitment_status(state, told.get(row.matter.thread.number, "")),
                 )
                 for row, state in listed
             ),
@@ -150,19 +162,22 @@ def _kept(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
     )
 
 
-def _last(end: datetime | None) -> date | None:
+def _to_deadline_day(end: datetime | None) -> date | None:
     """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
     return to_local_date(end - timedelta(seconds=1)) if end else None
 
 
-def _listed(span: NewsPeriod) -> Iterator[Story]:
+def _build_overdue_and_new_pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield one piece that lists overdue matters and one that lists newly opened ones."""
     today = to_local_date(span.until)
     running = Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
     late = running.filter(due_at__lte=span.until).order_by("due_at", "pk")
     if count := late.count():
         lines = [
-            words.late(row.thread.number, row.title, row.holder.name, _last(row.due_at), today) for row in late[:LISTED]
+            words.describe_overdue_matter(
+                row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at), today
+            )
+            for row in late[:LISTED]
         ]
         more = (f"另外还有{count - LISTED}件，网页上都列着。",) if count > LISTED else ()
         yield Story(
@@ -174,11 +189,12 @@ def _listed(span: NewsPeriod) -> Iterator[Story]:
             link=reverse("voice:matters") + "?state=late",
         )
     fresh = running.filter(phase__in=[Phase.OPEN, Phase.ASKED, Phase.ACCEPTED], opened_at__gt=span.since)
-    fresh = fresh.exclude(Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=TURNS)))
+    fresh = fresh.exclude(Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=NEWSWORTHY_EVENT_TYPES)))
     fresh = fresh.filter(opened_at__lte=span.until).exclude(due_at__lte=span.until).order_by("-opened_at", "-pk")
     if count := fresh.count():
         lines = [
-            words.fresh(row.thread.number, row.title, row.holder.name, _last(row.due_at)) for row in fresh[:LISTED]
+            words.describe_new_matter(row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at))
+            for row in fresh[:LISTED]
         ]
         yield Story(
             key="fresh",
@@ -190,14 +206,14 @@ def _listed(span: NewsPeriod) -> Iterator[Story]:
         )
 
 
-def pieces(span: NewsPeriod) -> Iterator[Story]:
+def build_voice_news(span: NewsPeriod) -> Iterator[Story]:
     """Yield all the voice app's newspaper pieces for a period."""
-    stories = list(_stories(span))
-    yield from _kept(span, {story.number: story.state for story in stories})
+    stories = list(_build_matter_stories(span))
+    yield from _build_commitments_piece(span, {story.number: story.state for story in stories})
     yield from stories
     if not span.past:
-        yield from _listed(span)
+        yield from _build_overdue_and_new_pieces(span)
 
 
-def register() -> None:
-    news.register("voice", pieces)
+def register_news() -> None:
+    news.register("voice", build_voice_news)

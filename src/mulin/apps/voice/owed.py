@@ -21,62 +21,64 @@ from mulin.core.records import owed
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
-OF_MATTER = "matter__place_path"
-OF_ENTRY = "thread__matter__place_path"
+MATTER_PLACE_LOOKUP = "matter__place_path"
+ENTRY_PLACE_LOOKUP = "thread__matter__place_path"
 RUNNING = Q(thread__matter__phase__in=[*LIVE])
 
 
-def _open_promises(viewer: Viewer) -> QuerySet[Commitment]:
-    here = viewer.build_scope_filter("matter.open", OF_MATTER)
+def _list_open_commitments(viewer: Viewer) -> QuerySet[Commitment]:
+    here = viewer.build_scope_filter("matter.open", MATTER_PLACE_LOOKUP)
     return Commitment.objects.filter(here, matter__phase__in=[*LIVE], delivered_at=None, dropped_at=None)
 
 
-def _due(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
-    return _open_promises(viewer).filter(due_on__lte=to_local_date(now), matter__paused_until=None)
+def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
+    return _list_open_commitments(viewer).filter(due_on__lte=to_local_date(now), matter__paused_until=None)
 
 
-def _later_days(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
-    return _open_promises(viewer).exclude(wanted_on=None).exclude(owner__uuid__in=viewer.groups)
+def _list_extension_requests(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
+    return _list_open_commitments(viewer).exclude(wanted_on=None).exclude(owner__uuid__in=viewer.groups)
 
 
-def _to_be_judged(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+def _list_matters_awaiting_evaluation(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
     return Matter.objects.filter(
         viewer.build_scope_filter("voice.judge"), phase__in=[*JUDGING], window_ends__isnull=False
     )
 
 
-def _matter(number: str) -> str:
+def _build_matter_url(number: str) -> str:
     return reverse("voice:matter_desk", args=[number])
 
 
-def _of_her_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders to the viewer's units, except those already among the viewer's place tasks."""
     if not viewer.groups:
         return Entry.objects.none()
-    rows = urging.unanswered().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
-    return rows.exclude(viewer.build_scope_filter("matter.open", OF_ENTRY))
+    rows = urging.list_unanswered_reminders().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
+    return rows.exclude(viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP))
 
 
-def _of_her_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+def _list_reminders_at_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    hers = ~viewer.build_scope_filter(STEER, OF_ENTRY) | Q(thread__matter__holder__kind=GroupKind.OFFICE)
+    hers = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP) | Q(thread__matter__holder__kind=GroupKind.OFFICE)
     return (
-        urging.unanswered()
-        .filter(RUNNING, viewer.build_scope_filter("matter.open", OF_ENTRY), hers)
+        urging.list_unanswered_reminders()
+        .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), hers)
         .exclude(actor=viewer.ref)
     )
 
 
-def _in_vain(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
-    rows = urging.unanswered().filter(RUNNING, viewer.build_scope_filter(STEER, OF_ENTRY))
-    return rows.alias(day=Cast(urging.fact("due"), TextField())).filter(day__lt=to_local_date(now).isoformat())
+def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
+    rows = urging.list_unanswered_reminders().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
+    return rows.alias(day=Cast(urging.select_payload_value("due"), TextField())).filter(
+        day__lt=to_local_date(now).isoformat()
+    )
 
 
-def _watched(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
-    return urging.watches().filter(RUNNING, viewer.build_scope_filter(STEER, OF_ENTRY))
+def _list_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+    return urging.list_active_supervisions().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
 
 
-def _urged(
+def _build_reminder_task_type(
     name: str, title: str | Promise, verb: str, rows: Callable[[Viewer, datetime], QuerySet[Entry]]
 ) -> owed.TaskType:
     page = "voice:matter_desk" if verb else "voice:unit_matter"
@@ -85,42 +87,42 @@ def _urged(
         title=title,
         verb=verb,
         rows=rows,
-        day=urging.fact("due"),
-        text=Concat("thread__title", Value(" · "), urging.fact("text"), output_field=TextField()),
+        day=urging.select_payload_value("due"),
+        text=Concat("thread__title", Value(" · "), urging.select_payload_value("text"), output_field=TextField()),
         key="thread__number",
         url=lambda number: reverse(page, args=[number]),
-        place=OF_ENTRY,
+        place=ENTRY_PLACE_LOOKUP,
         whom="thread__matter__holder__name",
         icon="megaphone",
     )
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="voice.promise_due",
             title=_("跟进到期承诺"),
             verb="matter.open",
-            rows=_due,
+            rows=_list_due_commitments,
             day="due_on",
             text="what",
             whom="owner__name",
             key="matter__thread__number",
-            url=_matter,
+            url=_build_matter_url,
             covers=("voice.Commitment.due_on",),
-            place=OF_MATTER,
+            place=MATTER_PLACE_LOOKUP,
         ),
         owed.TaskType(
             name="voice.later_day",
             title=_("审核延期"),
             verb="matter.open",
-            rows=_later_days,
+            rows=_list_extension_requests,
             day="due_on",
             text="what",
             whom="owner__name",
             key="matter__thread__number",
-            url=lambda number: f"{_matter(number)}?do=agree",
-            place=OF_MATTER,
+            url=lambda number: f"{_build_matter_url(number)}?do=agree",
+            place=MATTER_PLACE_LOOKUP,
             pile_url=lambda: reverse("voice:desk", query={"flag": "proposals"}),
             icon="hourglass",
         ),
@@ -128,7 +130,7 @@ def register() -> None:
             name="voice.judgement",
             title=_("回访"),
             verb="voice.judge",
-            rows=_to_be_judged,
+            rows=_list_matters_awaiting_evaluation,
             day=owed.build_last_second_expression("window_ends"),
             text="title",
             key="thread__number",
@@ -141,7 +143,7 @@ def register() -> None:
             name="voice.call",
             title=_("代单位联系反映人"),
             verb="voice.record",
-            rows=lambda viewer, _now: voices.calls(viewer),
+            rows=lambda viewer, _now: voices.list_open_call_requests(viewer),
             day="asked_at",
             due=lambda day: day + timedelta(days=1),
             text="matter__title",
@@ -149,10 +151,10 @@ def register() -> None:
             icon="phone",
             key="pk",
             url=lambda key: reverse("voice:call_done", args=[key]),
-            place=OF_MATTER,
+            place=MATTER_PLACE_LOOKUP,
         ),
-        _urged("urged_unit", _("回复催办"), "", _of_her_unit),
-        _urged("urged", _("回复催办"), "matter.open", _of_her_place),
-        _urged("urged_in_vain", _("催办未回复"), STEER, _in_vain),
-        _urged("watched", _("检查督办事项"), STEER, _watched),
+        _build_reminder_task_type("urged_unit", _("回复催办"), "", _list_reminders_to_unit),
+        _build_reminder_task_type("urged", _("回复催办"), "matter.open", _list_reminders_at_place),
+        _build_reminder_task_type("urged_in_vain", _("催办未回复"), STEER, _list_overdue_reminders),
+        _build_reminder_task_type("watched", _("检查督办事项"), STEER, _list_supervision_entries),
     )

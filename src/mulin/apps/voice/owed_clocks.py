@@ -22,41 +22,41 @@ from mulin.core.records.days import ZONE, to_local_date
 OPEN, STEER = "matter.open", "matter.steer"
 
 
-def _waiting_voices(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
-    return voices.waiting(viewer).filter(viewer.build_scope_filter(OPEN))
+def _list_voices_to_accept(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    return voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
 
 
-def _in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
     return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase)
 
 
-def _open_promises() -> QuerySet[Commitment]:
+def _list_open_commitments() -> QuerySet[Commitment]:
     return Commitment.objects.filter(delivered_at=None, dropped_at=None)
 
 
-def _overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
+def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
-    promise_due = _open_promises().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
+    promise_due = _list_open_commitments().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
     rows = Matter.objects.filter(
         viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
     )
     return rows.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
 
 
-def _held_by_unit(phase: Phase, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
     """Return the matters that the viewer's units hold in a phase; none for staff, who have place tasks."""
     if viewer.grants or not viewer.groups:
         return Matter.objects.none()
     return Matter.objects.filter(holder__uuid__in=viewer.groups, phase=phase)
 
 
-def _promised_by_unit(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
+def _list_unit_commitments(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
     if viewer.grants or not viewer.groups:
         return Commitment.objects.none()
-    return _open_promises().filter(owner__uuid__in=viewer.groups, matter__phase__in=[*LIVE])
+    return _list_open_commitments().filter(owner__uuid__in=viewer.groups, matter__phase__in=[*LIVE])
 
 
-def _find_promise_day() -> Case:
+def _build_due_date_expression() -> Case:
     """Build an expression for a commitment's due date, or the hotline's deadline if that is earlier."""
     hotline = TruncDate(
         ExpressionWrapper(owed.build_last_second_expression("matter__ticket_due_at"), DateTimeField()), tzinfo=ZONE
@@ -64,41 +64,41 @@ def _find_promise_day() -> Case:
     return Case(When(GreaterThan(F("due_on"), hotline), then=hotline), default="due_on")
 
 
-def _link(page: str, action: str, number: str) -> str:
+def _build_task_url(page: str, action: str, number: str) -> str:
     return reverse(f"voice:{page}", args=[number], query={"do": action} if action else None)
 
 
-def register() -> None:
+def register_deadline_tasks() -> None:
     matter: dict[str, Any] = {
         "day": owed.build_last_second_expression("due_at"),
         "hourly": True,
         "text": "title",
         "key": "thread__number",
     }
-    of_unit = partial(_link, "unit_matter", "")
+    of_unit = partial(_build_task_url, "unit_matter", "")
     owed.register(
         owed.TaskType(
             name="voice.waiting",
             title=_("受理新诉求"),
             verb=OPEN,
-            rows=_waiting_voices,
+            rows=_list_voices_to_accept,
             day=owed.build_last_second_expression("due_at"),
             hourly=True,
             text="words__text",
             key="thread__number",
-            url=partial(_link, "voice_desk", ""),
+            url=partial(_build_task_url, "voice_desk", ""),
             pile_url=lambda: reverse("voice:pile"),
             covers=("voice.Voice.due_at",),
             icon="inbox",
-            place=voices.GROUND,
+            place=voices.PROBLEM_PLACE_PATH,
             grid_first=True,
         ),
         owed.TaskType(
             "voice.assign",
             _("派单"),
             OPEN,
-            partial(_in_phase, Phase.OPEN, OPEN),
-            url=partial(_link, "matter_desk", "ask"),
+            partial(_list_matters_in_phase, Phase.OPEN, OPEN),
+            url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
             **matter,
         ),
@@ -106,8 +106,8 @@ def register() -> None:
             "voice.returned",
             _("退单待转派"),
             STEER,
-            partial(_in_phase, Phase.RETURNED, STEER),
-            url=partial(_link, "matter_desk", "ask"),
+            partial(_list_matters_in_phase, Phase.RETURNED, STEER),
+            url=partial(_build_task_url, "matter_desk", "ask"),
             icon="undo-2",
             **matter,
         ),
@@ -115,8 +115,8 @@ def register() -> None:
             "voice.overdue",
             _("跟进逾期事项"),
             OPEN,
-            _overdue_matters,
-            url=partial(_link, "matter_desk", ""),
+            _list_overdue_matters,
+            url=partial(_build_task_url, "matter_desk", ""),
             whom="holder__name",
             covers=("voice.Matter.due_at", "voice.Matter.ticket_due_at"),
             icon="hourglass",
@@ -126,26 +126,33 @@ def register() -> None:
             name="voice.ticket_reply",
             title=_("回复热线"),
             verb=OPEN,
-            rows=lambda viewer, _now: tickets.list_unreplied(viewer),
+            rows=lambda viewer, _now: tickets.list_unreplied_tickets(viewer),
             day=owed.build_last_second_expression("ticket_due_at"),
             hourly=True,
             text="ticket",
             key="thread__number",
-            url=partial(_link, "voice_desk", "ticket_reply"),
+            url=partial(_build_task_url, "voice_desk", "ticket_reply"),
             pile_url=lambda: reverse("voice:tickets", query={"reply": "owed"}),
             covers=("voice.Voice.ticket_due_at",),
             icon="send",
         ),
-        owed.TaskType("voice.unit_accept", _("签收"), "", partial(_held_by_unit, Phase.ASKED), url=of_unit, **matter),
         owed.TaskType(
-            "voice.unit_promise", _("承诺时限"), "", partial(_held_by_unit, Phase.ACCEPTED), url=of_unit, **matter
+            "voice.unit_accept", _("签收"), "", partial(_list_unit_matters_in_phase, Phase.ASKED), url=of_unit, **matter
+        ),
+        owed.TaskType(
+            "voice.unit_promise",
+            _("承诺时限"),
+            "",
+            partial(_list_unit_matters_in_phase, Phase.ACCEPTED),
+            url=of_unit,
+            **matter,
         ),
         owed.TaskType(
             name="voice.unit_deliver",
             title=_("办理并报办结"),
             verb="",
-            rows=_promised_by_unit,
-            day=_find_promise_day(),
+            rows=_list_unit_commitments,
+            day=_build_due_date_expression(),
             text="what",
             key="matter__thread__number",
             url=of_unit,

@@ -12,15 +12,15 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, pgettext
 
-from mulin.apps.voice.actions.own import WITH_WORDS, Own
-from mulin.apps.voice.actions.slips import Slip
+from mulin.apps.voice.actions.own import WITH_WORDS, SpeakerAction
+from mulin.apps.voice.actions.slips import Receipt
 from mulin.apps.voice.forms.fields import UNIT_READS
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
-from mulin.apps.voice.queries.disclosures import disclosed_by
-from mulin.apps.voice.queries.from_speakers import FromSpeakers
+from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.from_speakers import SpeakerInput
 from mulin.apps.voice.queries.matters import MatterPage
-from mulin.apps.voice.queries.sheets import door_of, subjects
-from mulin.apps.voice.rules.clock import last_day
+from mulin.apps.voice.queries.sheets import format_receipt_address, get_receipt_subjects
+from mulin.apps.voice.rules.clock import to_deadline_day
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.language import format_short_date, is_english_active
 from mulin.core.pdf_response import render_pdf_response
@@ -35,11 +35,19 @@ from mulin.core.places.queries import (
 from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
-PLAIN = {Sheet.Form.SAY: "ML-1", Sheet.Form.JUDGE: "ML-2", Sheet.Form.OWN: "ML-4"}  # on blank forms for everybody
-DOORS = {Sheet.Form.SAY: "voice:say", Sheet.Form.JUDGE: "voice:slip_door", Sheet.Form.OWN: "voice:slip_door"}
+BLANK_FORM_CODES = {
+    Sheet.Form.SAY: "ML-1",
+    Sheet.Form.JUDGE: "ML-2",
+    Sheet.Form.OWN: "ML-4",
+}  # on blank forms for everybody
+ONLINE_FORM_ROUTES = {
+    Sheet.Form.SAY: "voice:say",
+    Sheet.Form.JUDGE: "voice:slip_door",
+    Sheet.Form.OWN: "voice:slip_door",
+}
 
 
-def frame(place: Place | None = None) -> dict[str, Any]:
+def build_form_frame(place: Place | None = None) -> dict[str, Any]:
     """Return the header and footer values of a paper form: community, phone, language and where to hand it in."""
     whole = find_subdistrict()
     place = place or whole
@@ -51,7 +59,7 @@ def frame(place: Place | None = None) -> dict[str, Any]:
     }
 
 
-def _say() -> dict[str, Any]:
+def _build_voice_form_content() -> dict[str, Any]:
     return {
         "title": _("说说心里话"),
         "intro": [_("想说什么写什么。交给社区，当天记下来，给您一张回执；凭回执能查、能评。")],
@@ -65,17 +73,17 @@ def _say() -> dict[str, Any]:
     }
 
 
-def _number(number: str) -> list[typeset.Blank | typeset.Choice | typeset.Space]:
+def _build_number_blank(number: str) -> list[typeset.Blank | typeset.Choice | typeset.Space]:
     return [] if number else [typeset.Blank(_("回执上的编号"), 1)]
 
 
-def _judge(number: str) -> dict[str, Any]:
+def _build_evaluation_form_content(number: str) -> dict[str, Any]:
     satisfied = [_("很满意"), _("满意"), _("一般"), _("不满意"), _("很不满意")]
     return {
         "title": _("请您评一评"),
         "intro": [_("您反映的事，他们说办完了。是不是真的解决了，您说了算。")],
         "fields": [
-            *_number(number),
+            *_build_number_blank(number),
             typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没有解决")]),
             typeset.Choice(_("有人认真听您说吗？"), [_("有"), _("没有")]),
             typeset.Choice(_("您满意吗？"), satisfied),
@@ -84,57 +92,65 @@ def _judge(number: str) -> dict[str, Any]:
     }
 
 
-def _own(number: str) -> dict[str, Any]:
+def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
     return {
         "title": _("您说过的话"),
         "intro": [_("话是您的：可以补充，可以确认，也可以收回。选一样，交给社区就行。")],
         "fields": [
-            *_number(number),
-            typeset.Choice(_("您要什么"), [str(label) for label in Own.labels]),
-            typeset.Space(" / ".join(str(Own(one).label) for one in Own if one in WITH_WORDS), 70, str(UNIT_READS)),
+            *_build_number_blank(number),
+            typeset.Choice(_("您要什么"), [str(label) for label in SpeakerAction.labels]),
+            typeset.Space(
+                " / ".join(str(SpeakerAction(one).label) for one in SpeakerAction if one in WITH_WORDS),
+                70,
+                str(UNIT_READS),
+            ),
             typeset.Blank(_("签名、日期"), 1),
         ],
     }
 
 
-def _content(form: str, number: str) -> dict[str, Any]:
+def _build_form_content(form: str, number: str) -> dict[str, Any]:
     if form == Sheet.Form.SAY:
-        return _say()
-    return _judge(number) if form == Sheet.Form.JUDGE else _own(number)
+        return _build_voice_form_content()
+    return (
+        _build_evaluation_form_content(number)
+        if form == Sheet.Form.JUDGE
+        else _build_speaker_action_form_content(number)
+    )
 
 
-def blank(request: HttpRequest, form: str) -> typeset.Form:
+def build_blank_paper_form(request: HttpRequest, form: str) -> typeset.Form:
     """Build a paper form that anybody may print, bearing only the code of its type."""
     kind = Sheet.Form(form)
-    link = request.build_absolute_uri(reverse(DOORS[kind]))
-    return typeset.Form(**_content(kind, ""), **frame(), link=link, code=PLAIN[kind])
+    link = request.build_absolute_uri(reverse(ONLINE_FORM_ROUTES[kind]))
+    return typeset.Form(**_build_form_content(kind, ""), **build_form_frame(), link=link, code=BLANK_FORM_CODES[kind])
 
 
-def printed(request: HttpRequest, sheet: Sheet) -> typeset.Form:
+def build_coded_paper_form(request: HttpRequest, sheet: Sheet) -> typeset.Form:
     """Build a paper form with its unique code and, if printed for one voice, that voice's number."""
     number = sheet.voice.thread.number if sheet.voice else ""
-    made = _content(sheet.form, number)
+    made = _build_form_content(sheet.form, number)
     if number:
         made["intro"] = [*made["intro"], _("编号：%(number)s") % {"number": number}]
     link = request.build_absolute_uri(reverse("voice:scanned", args=[sheet.code]))
-    return typeset.Form(**made, **frame(sheet.place), link=link, code=sheet.code)
+    return typeset.Form(**made, **build_form_frame(sheet.place), link=link, code=sheet.code)
 
 
-def named_on_slips(slips: Sequence[Slip]) -> Disclosure:
+def build_receipt_disclosure(slips: Sequence[Receipt]) -> Disclosure:
     """Return the disclosure record of the people named on a run of printed receipts."""
-    return disclosed_by([slip.voice for slip in slips], gettext_noop("打印民声回执"), field="address")
+    return build_speaker_disclosure([slip.voice for slip in slips], gettext_noop("打印民声回执"), field="address")
 
 
-def slip_link(request: HttpRequest, number: str) -> str:
+def build_receipt_url(request: HttpRequest, number: str) -> str:
     """Return the URL in a receipt's QR code, which holds the number but never the secret."""
     return request.build_absolute_uri(reverse("voice:slip_door")) + f"?number={number}"
 
 
-def slips_pdf(request: HttpRequest, slips: Sequence[Slip], paper: str) -> HttpResponse:
+def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: str) -> HttpResponse:
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
     named = {place.path: place for place in list_communities()}
     whole = find_subdistrict()
-    pieces, about = [], subjects([slip.voice for slip in slips])
+    pieces, about = [], get_receipt_subjects([slip.voice for slip in slips])
     for slip in slips:
         voice = slip.voice
         place = named.get(get_community_path(voice.place_path)) or whole
@@ -145,11 +161,11 @@ def slips_pdf(request: HttpRequest, slips: Sequence[Slip], paper: str) -> HttpRe
                 community=place.title if place else "",
                 heard=to_local_date(voice.heard_at),
                 recorded=to_local_date(voice.recorded_at),
-                answer_by=last_day(voice.due_at) if voice.due_at else to_local_date(voice.recorded_at),
+                answer_by=to_deadline_day(voice.due_at) if voice.due_at else to_local_date(voice.recorded_at),
                 phone=choose_duty_phone(place, whole),
-                link=slip_link(request, voice.thread.number),
+                link=build_receipt_url(request, voice.thread.number),
                 about=about[voice.pk][:60],
-                door=door_of(voice)[:120],
+                door=format_receipt_address(voice)[:120],
                 # A confidential caller's name is never printed.
                 handed_to="" if voice.confidential else voice.listed_name[:60],
                 paper="roll" if paper == "roll" else "A5",
@@ -158,16 +174,16 @@ def slips_pdf(request: HttpRequest, slips: Sequence[Slip], paper: str) -> HttpRe
         )
     homes = {get_community_path(slip.voice.place_path) for slip in slips}
     path = homes.pop() if len(homes) == 1 else ""
-    return render_pdf_response("slip", pieces, file="slips", place_path=path, discloses=named_on_slips(slips))
+    return render_pdf_response("slip", pieces, file="slips", place_path=path, discloses=build_receipt_disclosure(slips))
 
 
-def sheets_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> HttpResponse:
+def render_sheets_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> HttpResponse:
     """Render paper forms as a PDF, each with its own code."""
-    pieces = [printed(request, sheet) for sheet in sheets]
+    pieces = [build_coded_paper_form(request, sheet) for sheet in sheets]
     return render_pdf_response("form", pieces, file="forms", place_path=sheets[0].place.path, discloses=NOBODY)
 
 
-def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
+def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     """Render a matter as a large-print PDF, to be read aloud or taken home."""
     matter = page.matter
     whole = find_subdistrict()
@@ -206,7 +222,9 @@ def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
     )
 
 
-def carried_pdf(matter: Matter, told: FromSpeakers, owed: Sequence[Commitment], *, today: date) -> HttpResponse:
+def render_work_order_pdf(
+    matter: Matter, told: SpeakerInput, owed: Sequence[Commitment], *, today: date
+) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
     place = list_communities().filter(path=get_community_path(matter.place_path)).first()
     where = [part for spot in told.spots for part in (spot.words, spot.place, spot.beside, spot.point) if part]
@@ -233,7 +251,9 @@ def carried_pdf(matter: Matter, told: FromSpeakers, owed: Sequence[Commitment], 
         english=is_english_active(),
     )
     quoted = Q(thread__number__in=[*told.located, *(one.number for one in told.added if one.text)])
-    discloses = disclosed_by(Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words")
+    discloses = build_speaker_disclosure(
+        Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words"
+    )
     return render_pdf_response(
         "large_print", piece, file=f"{matter.thread.number}-carry", place_path=matter.place_path, discloses=discloses
     )

@@ -18,13 +18,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import speakers
-from mulin.apps.voice.actions.photos import drop_hers
-from mulin.apps.voice.actions.whereabouts import forget_where
+from mulin.apps.voice.actions.photos import delete_resident_attachments
+from mulin.apps.voice.actions.whereabouts import erase_voice_location
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.petition import LETTERS
-from mulin.apps.voice.wechat.links import describe_links, list_links_of
+from mulin.apps.voice.wechat.links import list_person_wechat_links, list_wechat_data_rows
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
@@ -35,8 +35,8 @@ from mulin.core.records.sealed import erase_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.registry import Registry
 
-_OVER = (Phase.CLOSED, Phase.MERGED)
-_OWN = (
+_FINISHED_PHASES = (Phase.CLOSED, Phase.MERGED)
+_VOICE_THREAD_EVENT_TYPES = (
     "heard",
     "corrected",
     "answered",
@@ -46,7 +46,7 @@ _OWN = (
 
 
 @dataclass(frozen=True)
-class Text:
+class SealedVoiceText:
     """A sealed text of one voice, with its thread, entry type and time."""
 
     thread: Thread
@@ -58,7 +58,7 @@ class Text:
 _unties: Registry[str, Callable[[Voice], None]] = Registry()
 
 
-def voices_of(person: Person) -> QuerySet[Voice]:
+def list_person_voices(person: Person) -> QuerySet[Voice]:
     """Return the voices linked to a person, and the unlinked ones with that person's name and phone number."""
     hers = Q(speaker=person)
     if extract_phone_digits(person.phone):
@@ -67,30 +67,35 @@ def voices_of(person: Person) -> QuerySet[Voice]:
     return rows.order_by("pk")
 
 
-def texts_of(voices: Sequence[Voice]) -> dict[int, list[Text]]:
+def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[SealedVoiceText]]:
     """Return each voice's sealed texts: words, supplements, answers, evaluation comments and recurrence reports."""
     by_number = {voice.thread.number: voice for voice in voices}
     by_thread = {voice.thread_id: voice for voice in voices}
     matters = VoiceLink.objects.filter(voice__in=by_thread.values()).values("matter__thread")
     entries = Entry.objects.filter(
-        Q(thread__in=list(by_thread), verb__in=_OWN) | Q(thread__in=matters, verb__in=["judged", "said_again"])
+        Q(thread__in=list(by_thread), verb__in=_VOICE_THREAD_EVENT_TYPES)
+        | Q(thread__in=matters, verb__in=["judged", "said_again"])
     )
     named: dict[str, tuple[Voice, Entry]] = {}
     for entry in entries.select_related("thread").order_by("seq"):
         payload = json.loads(entry.payload)
-        voice = by_thread.get(entry.thread_id) if entry.verb in _OWN else by_number.get(payload["voice"])
+        voice = (
+            by_thread.get(entry.thread_id)
+            if entry.verb in _VOICE_THREAD_EVENT_TYPES
+            else by_number.get(payload["voice"])
+        )
         if voice is not None:
             seals = [value["sealed"] for value in payload.values() if isinstance(value, dict) and "sealed" in value]
             named |= dict.fromkeys(seals, (voice, entry))
     rows = {str(row.uuid): row for row in Sealed.objects.filter(uuid__in=named)}
-    texts: dict[int, list[Text]] = {voice.pk: [] for voice in voices}
+    texts: dict[int, list[SealedVoiceText]] = {voice.pk: [] for voice in voices}
     for name, (voice, entry) in named.items():
         if name in rows:
-            texts[voice.pk].append(Text(entry.thread, entry.verb, entry.at, rows[name]))
+            texts[voice.pk].append(SealedVoiceText(entry.thread, entry.verb, entry.at, rows[name]))
     return texts
 
 
-def shred_texts(texts: Sequence[Text], *, by: Viewer, now: datetime) -> int:
+def shred_texts(texts: Sequence[SealedVoiceText], *, by: Viewer, now: datetime) -> int:
     """Shred the texts not yet shredded, writing one `redacted` entry per thread, and return how many."""
     open_texts = [text for text in texts if text.row.shredded_at is None]
     threads = {text.thread.pk: text.thread for text in open_texts}
@@ -103,24 +108,28 @@ def shred_texts(texts: Sequence[Text], *, by: Viewer, now: datetime) -> int:
     return len(open_texts)
 
 
-def _calls(voices: Sequence[Voice]) -> list[tuple[CallRequest, bool]]:
+def _list_calls_with_sole_speaker_flag(voices: Sequence[Voice]) -> list[tuple[CallRequest, bool]]:
     """Return the call requests in these voices' matters, each with whether the matter has no other voices."""
     mine = [voice.pk for voice in voices]
-    rows = _calls_about(mine).annotate(shared=_others_spoke(mine)).select_related("matter__thread", "unit")
+    rows = (
+        _list_call_requests(mine)
+        .annotate(shared=_build_other_voices_condition(mine))
+        .select_related("matter__thread", "unit")
+    )
     return [(row, not row.shared) for row in rows.order_by("pk")]
 
 
-def _calls_about(voices: Sequence[int] | QuerySet[Voice, Any]) -> QuerySet[CallRequest]:
+def _list_call_requests(voices: Sequence[int] | QuerySet[Voice, Any]) -> QuerySet[CallRequest]:
     linked = VoiceLink.objects.filter(voice__in=voices, undone_at=None)
     return CallRequest.objects.filter(matter__in=linked.values("matter"))
 
 
-def _others_spoke(voices: Sequence[int] | QuerySet[Voice, Any]) -> Exists:
+def _build_other_voices_condition(voices: Sequence[int] | QuerySet[Voice, Any]) -> Exists:
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), undone_at=None)
     return Exists(links.exclude(voice__in=voices))
 
 
-def _what() -> dict[str, str]:
+def _get_text_type_labels() -> dict[str, str]:
     return {
         "heard": _("说过的话"),
         "corrected": _("补充的话"),
@@ -132,29 +141,31 @@ def _what() -> dict[str, str]:
     }
 
 
-def _judged_stays() -> str:
+def _explain_evaluation_kept() -> str:
     return _("评议算在这件事的结果里，只留次数和分数，不留是谁")
 
 
-def _call_stays() -> str:
+def _explain_shared_call_kept() -> str:
     return _("这个电话也问了别的邻居，分不开")
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     """Yield the rows that erasure removes or keeps; a voice's texts, receipt and files go with the voice."""
-    voices = voices_of(person)
+    voices = list_person_voices(person)
     mine = voices.order_by().values("pk")
     said = ~Q(text="", outcome="")
     yield ErasureOutcome(person.spoke_for.all())
     yield ErasureOutcome(voices)
-    yield ErasureOutcome(list_links_of(person))
-    yield ErasureOutcome(Evaluation.objects.filter(voice__in=mine), _judged_stays())
-    yield ErasureOutcome(_calls_about(mine).filter(said, _others_spoke(mine)), _call_stays())
+    yield ErasureOutcome(list_person_wechat_links(person))
+    yield ErasureOutcome(Evaluation.objects.filter(voice__in=mine), _explain_evaluation_kept())
+    yield ErasureOutcome(
+        _list_call_requests(mine).filter(said, _build_other_voices_condition(mine)), _explain_shared_call_kept()
+    )
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    voices = list(voices_of(person).prefetch_related("thread__attachments"))
-    what, texts = _what(), texts_of(voices)
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    voices = list(list_person_voices(person).prefetch_related("thread__attachments"))
+    what, texts = _get_text_type_labels(), group_sealed_texts_by_voice(voices)
     for voice in voices:
         number = voice.thread.number
         facts = [str(voice.get_kind_display()), str(voice.get_channel_display()), str(voice.get_state_display())]
@@ -166,7 +177,7 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(voice.heard_at, _("一条民声"), " · ".join(facts), number)
         if voice.slip_printed_at:
             yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("密码只存一个印记，看不出原来的字"), number)
-        yield from _sent(voice, number)
+        yield from _list_attachment_rows(voice, number)
         for text in texts[voice.pk]:
             if text.row.text:
                 yield PersonalDataRow(text.at, what[text.verb], text.row.text, text.thread.number)
@@ -179,19 +190,23 @@ def _lines(person: Person) -> Iterator[PersonalDataRow]:
                 _("满意 %(n)s 分") % {"n": row.satisfied},
             ]
         )
-        yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _judged_stays())
+        yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _explain_evaluation_kept())
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
         yield PersonalDataRow(spoken.heard_at, _("替别人说过话"), str(spoken.get_kind_display()), spoken.thread.number)
-    yield from describe_links(person)
-    for call, alone in _calls(voices):
+    yield from list_wechat_data_rows(person)
+    for call, alone in _list_calls_with_sole_speaker_flag(voices):
         said = "　".join(part for part in (call.text, call.outcome) if part)
         if said:
             yield PersonalDataRow(
-                call.asked_at, _("替单位打电话"), said, call.matter.thread.number, "" if alone else _call_stays()
+                call.asked_at,
+                _("替单位打电话"),
+                said,
+                call.matter.thread.number,
+                "" if alone else _explain_shared_call_kept(),
             )
 
 
-def _sent(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
+def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
     photos = (row for row in voice.thread.attachments.all() if row.role in RESIDENT_PHOTO_ROLES)
     for photo in sorted(photos, key=lambda row: row.pk):
@@ -206,17 +221,17 @@ def _sent(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
             yield PersonalDataRow(voice.heard_at, _("随话一起递来的"), sent, number)
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    voices = list(voices_of(person))
-    before = list(_lines(person))
+def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+    voices = list(list_person_voices(person))
+    before = list(_list_personal_data_rows(person))
     # Notes of a call that also concerned other speakers cannot be separated, so they stay.
-    calls = [call for call, alone in _calls(voices) if alone]
+    calls = [call for call, alone in _list_calls_with_sole_speaker_flag(voices) if alone]
     for call in calls:
         call.text, call.outcome = "", ""
         call.save(update_fields=["text", "outcome"])
     for voice in voices:
-        release(voice, by=by, now=now)
-    list_links_of(person).delete()
+        erase_voice(voice, by=by, now=now)
+    list_person_wechat_links(person).delete()
     person.spoke_for.update(spoken_by=None)
     return ErasureResult(
         sum(not row.stays for row in before), tuple(personal_data.count_retention_reasons(row.stays for row in before))
@@ -226,17 +241,17 @@ def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
 def register_voice_unlinker(model: str, untie: Callable[[Voice], None]) -> None:
     """Register how another app's model unlinks itself from an erased voice; this section then covers that model."""
     _unties.add(model, untie)
-    register()
+    register_personal_data()
 
 
-def release(voice: Voice, *, by: Viewer, now: datetime) -> None:
+def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Shred a voice's texts and unlink it from its speaker, withdrawing it if it is still being handled."""
     with write_to_register(by=by, now=now) as writer:
         voice.ticket = ""
         voice.save(update_fields=["ticket"])
-        forget_where(voice)  # first: shredding brings the search index up to date
-        shred_texts(texts_of([voice])[voice.pk], by=by, now=now)
-        running = voice.links.filter(undone_at=None).exclude(matter__phase__in=_OVER).exists()
+        erase_voice_location(voice)  # first: shredding brings the search index up to date
+        shred_texts(group_sealed_texts_by_voice([voice])[voice.pk], by=by, now=now)
+        running = voice.links.filter(undone_at=None).exclude(matter__phase__in=_FINISHED_PHASES).exists()
         petitioned = (
             voice.state == Voice.State.REFERRED and Petition.objects.filter(voice=voice).exclude(due_on=None).exists()
         )
@@ -252,22 +267,22 @@ def release(voice: Voice, *, by: Viewer, now: datetime) -> None:
         WeChatLink.erase_for_voice(voice)
         voice.save()
         Posted.erase_for_voice(voice)
-        drop_hers(voice, by=by, now=now)
-        speakers.mark_again([voice], writer)
+        delete_resident_attachments(voice, by=by, now=now)
+        speakers.refresh_matter_speakers([voice], writer)
 
 
-def _busy() -> QuerySet[Any, Any]:
+def _list_speakers_with_kept_words() -> QuerySet[Any, Any]:
     """Return the people whose words are still kept, as archives or because their matter is unfinished."""
     return Voice.objects.filter(words__shredded_at=None, speaker__isnull=False).values("speaker")
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "voices",
         gettext_lazy("说过的话和评议"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_effects,
+        erase=_erase_person_voices,
         covers=[
             "voice.Voice",
             "voice.Posted",
@@ -281,5 +296,5 @@ def register() -> None:
             *_unties,
         ],
         rank=20,
-        busy=_busy,
+        busy=_list_speakers_with_kept_words,
     )

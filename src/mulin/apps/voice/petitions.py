@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Petition, Voice
-from mulin.apps.voice.queries.petitions import HANDLE, at_desk
+from mulin.apps.voice.queries.petitions import HANDLE, list_handled_petitions
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -37,43 +37,43 @@ class PetitionPolicy:
         return viewer.can(HANDLE, row.voice.place_path) and not hers and viewer.ref not in row.aside.split()
 
 
-def _standing_aside(viewer: Viewer) -> Q:
+def _match_recused_calls(viewer: Viewer) -> Q:
     """Return the condition for calls about petitions from which the viewer is recused; they name the speaker."""
     hers = Petition.objects.filter(aside__contains=viewer.ref).values("voice")  # in a join SQLite walks every voice
     return Q(about__in=Voice.objects.filter(pk__in=hers).values("thread__number"))
 
 
-def _open(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
-    return at_desk(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
+def _list_open_petitions(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
+    return list_handled_petitions(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
 
 
-def _wrong(row: Petition, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.fold(lines)
+def _find_petition_mismatches(row: Petition, lines: list[EntryData]) -> Iterator[str]:
+    state = rules.fold_petition_entries(lines)
     if (row.stage, row.due_on) != (state.stage, state.due_on):
         yield "信访事项和台账不一致"
 
 
-def _check() -> Iterator[int | Finding]:
+def _verify_petitions() -> Iterator[int | Finding]:
     rows = {row.voice.thread_id: row for row in Petition.objects.select_related("voice__thread")}
     if len(rows) != Entry.objects.filter(verb=rules.RECEIVED).count():
         yield Finding("信访", "信访事项的件数和台账不一致")
     for thread, lines in group_entries_by_thread(
         Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))
     ):
-        yield from report_thread_differences(str(rows[thread].voice), _wrong(rows[thread], lines))
+        yield from report_thread_differences(str(rows[thread].voice), _find_petition_mismatches(rows[thread], lines))
 
 
-def register() -> None:
+def register_petitions() -> None:
     """Register the petition policy, the hiding of calls from recused staff, the check and the task."""
     gate.register(Petition, PetitionPolicy())
-    register_withheld_notifications("voice", _standing_aside)
-    checks.register(checks.Check("信访", Petition.objects.count, _check))
+    register_withheld_notifications("voice", _match_recused_calls)
+    checks.register(checks.Check("信访", Petition.objects.count, _verify_petitions))
     owed.register(
         owed.TaskType(
             name="voice.petition",
             title=gettext_lazy("书面告知或答复信访人"),
             verb=HANDLE,
-            rows=_open,
+            rows=_list_open_petitions,
             day="due_on",
             text="voice__thread__number",
             key="voice__thread__number",

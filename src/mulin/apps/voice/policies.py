@@ -12,14 +12,14 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from mulin.apps.voice.models import Commitment, Matter, Petition, Sheet, Voice
-from mulin.apps.voice.queries.ringing import on_call_list
+from mulin.apps.voice.queries.ringing import match_call_list_voices
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
 _AFTER_PETITION = (Voice.State.REFERRED, Voice.State.WITHDRAWN)  # in other states the query is spared
 
 
-def _only_rings(viewer: Viewer) -> bool:
+def _is_follow_up_caller_only(viewer: Viewer) -> bool:
     """Return whether the viewer records evaluations at a place without permission to read all its voices."""
     return any(grant.verb == "voice.judge" and not viewer.can("voice.read", grant.path) for grant in viewer.grants)
 
@@ -34,8 +34,8 @@ class VoicePolicy:
         own = Q(speaker__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         if viewer.groups:
             own |= Q(speaker_group__uuid__in=viewer.groups)
-        if _only_rings(viewer):
-            own |= on_call_list(viewer, now=timezone.now())
+        if _is_follow_up_caller_only(viewer):
+            own |= match_call_list_voices(viewer, now=timezone.now())
         if viewer.ref and viewer.grants:
             rows = rows.exclude(pk__in=Petition.objects.filter(aside__contains=viewer.ref).values("voice"))
         return rows.filter(own | viewer.build_scope_filter("voice.read") | Q(thread__number__in=viewer.slips))
@@ -55,7 +55,9 @@ class VoicePolicy:
             if own or viewer.can("voice.read", row.place_path):
                 return True
             rings = viewer.can("voice.judge", row.place_path)
-            return rings and Voice.objects.filter(on_call_list(viewer, now=timezone.now()), pk=row.pk).exists()
+            return (
+                rings and Voice.objects.filter(match_call_list_voices(viewer, now=timezone.now()), pk=row.pk).exists()
+            )
         return viewer.can(verb, row.place_path)
 
 
@@ -70,45 +72,49 @@ class SheetPolicy:
         return viewer.can("voice.record", row.place_path)
 
 
-def owed_by(viewer: Viewer, row: Matter) -> QuerySet[Commitment]:
+def list_viewer_commitments(viewer: Viewer, row: Matter) -> QuerySet[Commitment]:
     """Return the open commitments that the viewer's units made on a matter."""
     return row.commitments.filter(owner__uuid__in=viewer.groups, delivered_at=None, dropped_at=None)
 
 
-def _answers(viewer: Viewer, row: Matter) -> bool:
+def _may_answer_matter(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer belongs to the matter's holder or is a local worker who may act for it."""
     return str(row.holder.uuid) in viewer.groups or viewer.can("matter.open", row.place_path)
 
 
-def _owes(viewer: Viewer, row: Matter) -> bool:
+def _may_deliver_on_matter(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer may answer for a matter or belongs to a unit with an open commitment on it."""
-    return _answers(viewer, row) or bool(viewer.groups and owed_by(viewer, row).exists())
+    return _may_answer_matter(viewer, row) or bool(viewer.groups and list_viewer_commitments(viewer, row).exists())
 
 
-def _takes(viewer: Viewer, row: Matter) -> bool:
+def _may_answer_handover(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer belongs to, or may act for, the unit to which a matter is being handed."""
     return row.handover != "" and (row.handover in viewer.groups or viewer.can("matter.open", row.place_path))
 
 
-def _replies(viewer: Viewer, row: Matter) -> bool:
+def _may_reply_on_matter(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer may answer for a matter or is in a unit that committed or answered earlier."""
-    if _answers(viewer, row) or not viewer.groups:
-        return _answers(viewer, row)
+    if _may_answer_matter(viewer, row) or not viewer.groups:
+        return _may_answer_matter(viewer, row)
     answered = row.rounds.filter(unit__uuid__in=viewer.groups, answered_at__isnull=False)
     return row.commitments.filter(owner__uuid__in=viewer.groups).exists() or answered.exists()
 
 
-def _works(viewer: Viewer, row: Matter) -> bool:
+def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer is local staff or in an involved unit, and so may open a matter's working page."""
-    return viewer.can("voice.read", row.place_path) or _takes(viewer, row) or _replies(viewer, row)
+    return (
+        viewer.can("voice.read", row.place_path)
+        or _may_answer_handover(viewer, row)
+        or _may_reply_on_matter(viewer, row)
+    )
 
 
-_ON_A_MATTER: dict[str, Callable[[Viewer, Matter], bool]] = {
-    "answer": _answers,
-    "owe": _owes,
-    "take": _takes,
-    "reply": _replies,
-    "work": _works,
+_MATTER_PERMISSIONS: dict[str, Callable[[Viewer, Matter], bool]] = {
+    "answer": _may_answer_matter,
+    "owe": _may_deliver_on_matter,
+    "take": _may_answer_handover,
+    "reply": _may_reply_on_matter,
+    "work": _may_work_on_matter,
 }
 
 
@@ -120,11 +126,11 @@ class MatterPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Matter) -> bool:
         """Allow `read` to everybody, and `answer`, `owe`, `take`, `reply` and `work` to those involved."""
-        way = _ON_A_MATTER.get(verb)
+        way = _MATTER_PERMISSIONS.get(verb)
         return verb == "read" or (way(viewer, row) if way else viewer.can(verb, row.place_path))
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Voice, VoicePolicy())
     gate.register(Sheet, SheetPolicy())
     gate.register(Matter, MatterPolicy())

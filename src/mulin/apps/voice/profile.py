@@ -41,6 +41,6 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
     return profile.ProfileSection(links=[Link(_("替本人登记诉求"), url, "inbox", _("服务"), frequent=True)])
 
 
-def register() -> None:
+def register_profile() -> None:
     profile.register("voice", _build_profile)
     profile.register_open_case_source("voice", _find_open_cases)

@@ -9,7 +9,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Matter, Voice, VoiceLink, WeChatMessage
-from mulin.apps.voice.personal_data import release
+from mulin.apps.voice.personal_data import erase_voice
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import build_village_filter
@@ -21,7 +21,7 @@ THIRTY_YEARS, TEN_YEARS = 10_958, 3_653
 _ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN)
 
 
-def _settled(now: datetime, days: int) -> QuerySet[Voice]:
+def _list_voices_ended_before(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that ended more than `days` ago, on their own or with their last matter."""
     cutoff = compute_retention_cutoff(now, days)
     links = VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None)
@@ -32,22 +32,24 @@ def _settled(now: datetime, days: int) -> QuerySet[Voice]:
     return rows.select_related("thread", "words", "speaker").order_by("pk")
 
 
-def _due(now: datetime, days: int) -> QuerySet[Voice]:
+def _list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
     if days >= THIRTY_YEARS:
-        return _settled(now, days)
+        return _list_voices_ended_before(now, days)
     # Petitions and village voices that were handled keep the statutory 30 years, even under a shorter local
     # period.
     statutory = (Q(petition__isnull=False) | build_village_filter("place_path")) & ~Q(state=Voice.State.WITHDRAWN)
-    return _settled(now, days).filter(~statutory | Q(pk__in=_settled(now, THIRTY_YEARS).values("pk")))
+    return _list_voices_ended_before(now, days).filter(
+        ~statutory | Q(pk__in=_list_voices_ended_before(now, THIRTY_YEARS).values("pk"))
+    )
 
 
-def _shred(rows: Sequence[Voice], now: datetime) -> int:
+def _erase_voices(rows: Sequence[Voice], now: datetime) -> int:
     for row in rows:
-        release(row, by=SYSTEM, now=now)
+        erase_voice(row, by=SYSTEM, now=now)
     return len(rows)
 
 
-def _withdrawn_files(now: datetime, days: int) -> QuerySet[Attachment]:
+def _list_expired_withdrawn_files(now: datetime, days: int) -> QuerySet[Attachment]:
     """Return the files of voices withdrawn more than `days` ago under whose number no matter was opened."""
     opened = Matter.objects.filter(thread=OuterRef("thread"))
     rows = Attachment.objects.filter(
@@ -58,31 +60,31 @@ def _withdrawn_files(now: datetime, days: int) -> QuerySet[Attachment]:
     return rows.select_related("thread").order_by("pk")
 
 
-def _mistaken(now: datetime, days: int) -> QuerySet[Voice]:
+def _list_expired_mistaken_voices(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that were voided as mistakes more than `days` ago."""
     rows = Voice.objects.filter(state=Voice.State.MISTAKE, thread__changed_at__lt=compute_retention_cutoff(now, days))
     return rows.filter(words__shredded_at=None).select_related("thread", "words", "speaker").order_by("pk")
 
 
-def _drop(rows: Sequence[Attachment], now: datetime) -> int:
+def _delete_attachments(rows: Sequence[Attachment], now: datetime) -> int:
     for row in rows:
         attachments.delete_attachment(row, by=SYSTEM, now=now)
     return len(rows)
 
 
-def _wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:
+def _list_expired_wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:
     return WeChatMessage.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def register() -> None:
+def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "voice.words",
             _("了结了的事里的原话"),
             THIRTY_YEARS,
             _("有处理结果的来信来访留三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
-            _due,
-            _shred,
+            _list_expired_voices,
+            _erase_voices,
             floor=TEN_YEARS,
             floor_source=_("村级档案管理办法附表：没有处理结果的也要留十年"),
             archive=True,
@@ -95,8 +97,8 @@ def register() -> None:
             _("录入有误的反映里的原话"),
             30,
             _("本来就不该录进来，不需要再留（个人信息保护法第四十七条）"),
-            _mistaken,
-            _shred,
+            _list_expired_mistaken_voices,
+            _erase_voices,
         )
     )
     retention.register(
@@ -105,11 +107,13 @@ def register() -> None:
             _("收回了的反映带的照片"),
             30,
             _("收回了就不该再留（个人信息保护法第四十七条）"),
-            _withdrawn_files,
-            _drop,
+            _list_expired_withdrawn_files,
+            _delete_attachments,
         )
     )
     source = _("只用来记住发消息的人在哪个社区；一年是本地定的")
     retention.register(
-        RetentionCategory("voice.wechat", _("公众号的收信记录"), 365, source, _wechat_messages, retention.delete_rows)
+        RetentionCategory(
+            "voice.wechat", _("公众号的收信记录"), 365, source, _list_expired_wechat_messages, retention.delete_rows
+        )
     )

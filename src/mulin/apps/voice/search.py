@@ -18,28 +18,30 @@ from mulin.core.records.models import Sealed
 from mulin.core.records.search import SearchKind, SearchText
 
 VOICE, MATTER = "voice", "matter"
-INSIDE = 2  # parts of the path of a community: the street's, and its own
+COMMUNITY_PATH_DEPTH = 2  # parts of the path of a community: the street's, and its own
 
 
-def said(*parts: str) -> str:
+def join_search_text(*parts: str) -> str:
     """Join the non-empty parts of a voice or matter into one text for the search index."""
     return "\n".join(part for part in parts if part)
 
 
-def marks_of(path: str) -> list[str]:
+def build_community_tags(path: str) -> list[str]:
     """Return the search tag of the community in which a place lies."""
     return [get_community_path(path)]
 
 
-def marks_for(viewer: Viewer, verb: str) -> list[str]:
+def list_viewer_community_tags(viewer: Viewer, verb: str) -> list[str]:
     """Return the tags of the communities where the viewer holds a permission; none if held above community level."""
     paths = [grant.path for grant in viewer.grants if grant.verb == verb]
     return (
-        [] if any(path.count("/") < INSIDE for path in paths) else sorted({get_community_path(path) for path in paths})
+        []
+        if any(path.count("/") < COMMUNITY_PATH_DEPTH for path in paths)
+        else sorted({get_community_path(path) for path in paths})
     )
 
 
-def _voices(keys: Sequence[int] | None) -> Iterator[SearchText]:
+def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows = Voice.objects.exclude(state=Voice.State.MISTAKE).order_by("pk")
     added = Correction.objects.exclude(words__text="").order_by("pk")
     if keys is not None:
@@ -49,30 +51,38 @@ def _voices(keys: Sequence[int] | None) -> Iterator[SearchText]:
         later.setdefault(voice, []).append(text)
     shown = rows.values_list("pk", "words__text", "where", "place_path")
     for pk, text, where, path in shown.iterator(chunk_size=2000):
-        if whole := said(text, where, *later.get(pk, ())):
-            yield SearchText(pk, whole, marks_of(path))
+        if whole := join_search_text(text, where, *later.get(pk, ())):
+            yield SearchText(pk, whole, build_community_tags(path))
 
 
-def matter_text(matter: Matter) -> SearchText:
+def build_matter_search_text(matter: Matter) -> SearchText:
     """Return a matter's text and tags for the search index."""
-    return SearchText(matter.pk, said(matter.title, matter.description, matter.where), marks_of(matter.place_path))
+    return SearchText(
+        matter.pk,
+        join_search_text(matter.title, matter.description, matter.where),
+        build_community_tags(matter.place_path),
+    )
 
 
-def _matters(keys: Sequence[int] | None) -> Iterator[SearchText]:
+def _iter_matter_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows = Matter.objects.order_by("pk").only("title", "description", "where", "place_path")
     rows = rows if keys is None else rows.filter(pk__in=keys)
-    yield from map(matter_text, rows.iterator(chunk_size=2000))
+    yield from map(build_matter_search_text, rows.iterator(chunk_size=2000))
 
 
-def _shredded(row: Sealed) -> None:
+def _on_text_shredded(row: Sealed) -> None:
     """Reindex the voices of a shredded text, so that search no longer finds it."""
     voices = Voice.objects.filter(Q(words=row) | Q(corrections__words=row))
     search.refresh_search_index(VOICE, list(voices.values_list("pk", flat=True).distinct()))
 
 
-def register() -> None:
+def register_search() -> None:
     """Register voices and matters with the search index, and reindex them when text is shredded."""
     spoken = ("words__text", "where", "corrections__words__text")
-    search.register(SearchKind(VOICE, _("诉求"), Voice.objects.count, _voices, spoken))
-    search.register(SearchKind(MATTER, _("事项"), Matter.objects.count, _matters, ("title", "description", "where")))
-    sealed.register_erasure_listener(_shredded)
+    search.register(SearchKind(VOICE, _("诉求"), Voice.objects.count, _iter_voice_search_texts, spoken))
+    search.register(
+        SearchKind(
+            MATTER, _("事项"), Matter.objects.count, _iter_matter_search_texts, ("title", "description", "where")
+        )
+    )
+    sealed.register_erasure_listener(_on_text_shredded)

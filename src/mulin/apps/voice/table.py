@@ -8,13 +8,13 @@ from django.db.models import QuerySet
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.matters import last_moment
-from mulin.apps.voice.queries.step import get_status
+from mulin.apps.voice.queries.matters import to_last_second
+from mulin.apps.voice.queries.step import get_staff_status
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 
 
-def matter_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
+def iter_matter_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per matter, with its status and its numbers of voices and speakers."""
     yield (
         "台账号",
@@ -31,19 +31,19 @@ def matter_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
         "几位反映人",
     )
     for row in rows.select_related("thread", "holder").iterator(chunk_size=500):
-        home, far = get_community_title(row.place_path), get_status(row.phase, row.outcome).label
-        due, opened = last_moment(row.due_at), to_local_date(row.opened_at)
-        what = row.thread.number, row.title, row.description, categories.name(row.category)
+        home, far = get_community_title(row.place_path), get_staff_status(row.phase, row.outcome).label
+        due, opened = to_last_second(row.due_at), to_local_date(row.opened_at)
+        what = row.thread.number, row.title, row.description, categories.get_category_name(row.category)
         yield *what, home, far, due, row.holder.name, row.round, row.voice_count, opened, row.speaker_count
 
 
-PROMISED = ("谁答应的", "答应了什么", "哪天答应的", "哪天前办好", "到哪一步", "哪天办好的")
-MOVED = ("先前答应哪天", "想改到哪天")
+COMMITMENT_HEADINGS = ("谁答应的", "答应了什么", "哪天答应的", "哪天前办好", "到哪一步", "哪天办好的")
+DATE_CHANGE_HEADINGS = ("先前答应哪天", "想改到哪天")
 
 
-def promise_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
+def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per commitment of these matters, earliest due first."""
-    yield "台账号", "事项", "在哪个社区", *PROMISED, *MOVED
+    yield "台账号", "事项", "在哪个社区", *COMMITMENT_HEADINGS, *DATE_CHANGE_HEADINGS
     promised = Commitment.objects.filter(matter__in=rows.order_by().values("pk"))
     for row in promised.select_related("matter__thread", "owner").order_by("due_on", "pk").iterator(chunk_size=500):
         far = "已办结" if row.delivered_at else "已终止" if row.dropped_at else "办理中"
@@ -53,7 +53,7 @@ def promise_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
         yield *what, row.owner.name, row.what, *days, far, done, row.first_on or "", row.wanted_on or ""
 
 
-def waiting_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
+def iter_waiting_voice_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per waiting voice; its number identifies it if the file is imported again."""
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
     for row in rows.defer(None).iterator(chunk_size=500):
@@ -68,7 +68,7 @@ def waiting_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
         )
 
 
-def call_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
+def iter_call_list_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per speaker to call, without phone numbers, which the page shows one at a time."""
     yield "台账号", "谁说的", "社区", "哪里", "什么事"
     for row in rows.iterator(chunk_size=500):

@@ -10,48 +10,56 @@ from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.step import get_status
-from mulin.apps.voice.queries.tickets import Reply, build_replies, list_tickets
-from mulin.apps.voice.rules.clock import last_day
-from mulin.apps.voice.rules.tickets import normalise_ticket
+from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
+from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.tickets import normalise_ticket_number
 from mulin.core import row_sources
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.row_sources import RowQuery, RowSource, SourceColumn, SourceRow
 
 
-def _column(key: str, title: object, headings: str, *, optional: bool = False, private: bool = False) -> SourceColumn:
+def _build_source_column(
+    key: str, title: object, headings: str, *, optional: bool = False, private: bool = False
+) -> SourceColumn:
     return SourceColumn(key, title, tuple(headings.split()), optional, private)  # type: ignore[arg-type]
 
 
 COLUMNS = (
-    _column(
+    _build_source_column(
         "ticket", _("工单号"), "工单编号 工单号 工单流水号 受理编号 受理单号 热线编号 诉求编号 办件编号 流水号 单号"
     ),
-    _column("heard", _("来电时间"), "受理时间 受理日期 来电时间 来电日期 反映时间 诉求时间 登记时间"),
-    _column("handed", _("交办时间"), "交办时间 交办日期 派单时间 派发时间 转办时间 接收时间"),
-    _column(
+    _build_source_column("heard", _("来电时间"), "受理时间 受理日期 来电时间 来电日期 反映时间 诉求时间 登记时间"),
+    _build_source_column("handed", _("交办时间"), "交办时间 交办日期 派单时间 派发时间 转办时间 接收时间"),
+    _build_source_column(
         "due", _("热线时限"), "办理期限 办理时限 办结期限 办结时限 回复期限 反馈期限 截止时间 截止日期 要求完成时间"
     ),
-    _column("words", _("诉求内容"), "诉求内容 反映内容 来电内容 工单内容 问题描述 反映问题 主要内容 诉求事项 投诉内容"),
-    _column("caller", _("来电人"), "来电人 诉求人 反映人 市民姓名 来电人姓名 诉求人姓名", optional=True, private=True),
-    _column("confidential", _("是否保密"), "是否保密 保密"),
-    _column("community", _("社区"), "社区 所属社区 所在社区 责任社区"),
-    _column("where", _("位置"), "事发地址 事发地点 诉求地址 问题地址", optional=True),
-    _column("category", _("类别"), "问题类别 诉求类别 问题分类 类别", optional=True),
-    _column("unit", _("承办单位"), "承办单位 承办部门 办理单位 责任单位 处置单位", optional=True),
-    _column("handler", _("经办人"), "经办人 承办人 办理人 处理人"),
-    _column("state", _("状态"), "办理状态 工单状态 办理进度 状态"),
-    _column("is_finished", _("是否办结"), "是否办结"),
-    _column("finished", _("办结日期"), "办结时间 办结日期 完成时间 完成日期"),
-    _column(
+    _build_source_column(
+        "words", _("诉求内容"), "诉求内容 反映内容 来电内容 工单内容 问题描述 反映问题 主要内容 诉求事项 投诉内容"
+    ),
+    _build_source_column(
+        "caller", _("来电人"), "来电人 诉求人 反映人 市民姓名 来电人姓名 诉求人姓名", optional=True, private=True
+    ),
+    _build_source_column("confidential", _("是否保密"), "是否保密 保密"),
+    _build_source_column("community", _("社区"), "社区 所属社区 所在社区 责任社区"),
+    _build_source_column("where", _("位置"), "事发地址 事发地点 诉求地址 问题地址", optional=True),
+    _build_source_column("category", _("类别"), "问题类别 诉求类别 问题分类 类别", optional=True),
+    _build_source_column("unit", _("承办单位"), "承办单位 承办部门 办理单位 责任单位 处置单位", optional=True),
+    _build_source_column("handler", _("经办人"), "经办人 承办人 办理人 处理人"),
+    _build_source_column("state", _("状态"), "办理状态 工单状态 办理进度 状态"),
+    _build_source_column("is_finished", _("是否办结"), "是否办结"),
+    _build_source_column("finished", _("办结日期"), "办结时间 办结日期 完成时间 完成日期"),
+    _build_source_column(
         "reply",
         _("回复内容"),
         "办理情况 办理结果 处理情况 处理结果 回复内容 答复内容 答复意见 回复意见 反馈内容 处置情况",
     ),
-    _column("asked", _("回访日期"), "回访时间 回访日期", optional=True),
-    _column("solved", _("是否解决（来电人说的）"), "是否解决 问题是否解决 诉求是否解决", optional=True),
-    _column("satisfaction", _("是否满意（来电人说的）"), "是否满意 满意度 群众满意度 市民满意度 满意情况 评价结果"),
+    _build_source_column("asked", _("回访日期"), "回访时间 回访日期", optional=True),
+    _build_source_column("solved", _("是否解决（来电人说的）"), "是否解决 问题是否解决 诉求是否解决", optional=True),
+    _build_source_column(
+        "satisfaction", _("是否满意（来电人说的）"), "是否满意 满意度 群众满意度 市民满意度 满意情况 评价结果"
+    ),
 )
 
 
@@ -59,23 +67,23 @@ def _to_day(moment: datetime | None) -> date | None:
     return to_local_date(moment) if moment else None
 
 
-def _build_row(reply: Reply) -> SourceRow:
+def _build_ticket_row(reply: HotlineReply) -> SourceRow:
     voice, matter = reply.voice, reply.matter
     category = matter.category if matter else voice.category
     values: dict[str, row_sources.Value] = {
         "ticket": voice.ticket,
         "heard": to_local_date(voice.heard_at),
         "handed": _to_day(voice.handed_at),
-        "due": last_day(voice.ticket_due_at) if voice.ticket_due_at else None,
+        "due": to_deadline_day(voice.ticket_due_at) if voice.ticket_due_at else None,
         "words": voice.mask_confidential_caller(voice.words.text) or None,
         "caller": voice.speaker_label,
         "confidential": voice.confidential,
         "community": get_community_title(voice.place_path),
         "where": (matter.where if matter else "") if voice.confidential else voice.where,
-        "category": categories.name(category) if category else None,
+        "category": categories.get_category_name(category) if category else None,
         "unit": matter.holder.name if matter else None,
         "handler": reply.handler,
-        "state": str(get_status(matter.phase, matter.outcome).label) if matter else voice.staff_state,
+        "state": str(get_staff_status(matter.phase, matter.outcome).label) if matter else voice.staff_state,
         "is_finished": reply.finished_on is not None or voice.state == voice.State.ANSWERED,
         "finished": reply.finished_on,
         "reply": voice.mask_confidential_caller(reply.text),
@@ -87,7 +95,7 @@ def _build_row(reply: Reply) -> SourceRow:
     return SourceRow(voice.ticket, url, {key: None if one == "" else one for key, one in values.items()}, (people,))
 
 
-def list_rows(query: RowQuery) -> list[SourceRow]:
+def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
     """Return the tickets with these numbers, the latest of each; without numbers, those handed over in the period."""
     rows = list_tickets(query.viewer).filter(place_path__startswith=query.path)
     rows = rows.alias(came=Coalesce("handed_at", "heard_at")).order_by("came", "pk")
@@ -95,13 +103,13 @@ def list_rows(query: RowQuery) -> list[SourceRow]:
         voices = list(rows.filter(came__gte=start_of_day(query.first_day), came__lt=end_of_day(query.last_day)))
     else:
         wanted = rows.alias(upper=Upper("ticket")).filter(
-            upper__in={normalise_ticket(key).upper() for key in query.keys}
+            upper__in={normalise_ticket_number(key).upper() for key in query.keys}
         )
         voices = list({voice.ticket.upper(): voice for voice in wanted}.values())
     with translation.override("zh-hans"):
-        return [_build_row(reply) for reply in build_replies(voices)]
+        return [_build_ticket_row(reply) for reply in build_ticket_replies(voices)]
 
 
-def register() -> None:
+def register_ticket_rows() -> None:
     """Register hotline tickets as a source of rows for filling in sheets."""
-    row_sources.register(RowSource("hotline", _("热线工单"), "voice.read", COLUMNS, "ticket", list_rows))
+    row_sources.register(RowSource("hotline", _("热线工单"), "voice.read", COLUMNS, "ticket", list_ticket_rows))

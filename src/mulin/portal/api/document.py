@@ -82,7 +82,7 @@ def build_openapi_document() -> Schema:
             "license": {"name": "AGPL-3.0-or-later", "identifier": "AGPL-3.0-or-later"},
         },
         "servers": [{"url": "/"}],
-        "paths": {**paths, **described.paths()},
+        "paths": {**paths, **described.build_open311_openapi_paths()},
         "components": {"securitySchemes": {"districtKey": DISTRICT_KEY}},
     }
 

@@ -16,9 +16,15 @@ from django.utils.translation import get_language, gettext_lazy
 
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.facts import all_facts, facts, homes, moment, table
-from mulin.apps.voice.queries.matters import STATES, Filters, matters
-from mulin.apps.voice.queries.timeline import story
+from mulin.apps.voice.queries.facts import (
+    format_local_timestamp,
+    iter_matter_table_rows,
+    map_communities_by_path,
+    serialize_matter,
+    serialize_matters,
+)
+from mulin.apps.voice.queries.matters import STATES, MatterFilters, list_visible_matters
+from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.core import gate
 from mulin.core.csv_export import stream_csv
 from mulin.core.exports import NOBODY, mark_as_download
@@ -36,13 +42,13 @@ _building = Lock()  # requests that come together wait for one build
 
 
 def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[Matter]:
-    filters = Filters(
+    filters = MatterFilters(
         state=given.get("state", ""),
         place_path=given.get("place", ""),
         category=given.get("category", ""),
         words=given.get("q", ""),
     )
-    rows = gate.filter_visible(matters(ANONYMOUS, filters, now=now), ANONYMOUS, "export")
+    rows = gate.filter_visible(list_visible_matters(ANONYMOUS, filters, now=now), ANONYMOUS, "export")
     return rows.order_by("-opened_at", "-pk")
 
 
@@ -53,7 +59,7 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
     schema=shapes.build_page_schema(shapes.MATTER),
     parameters=(
         Parameter("state", "How it stands.", {"enum": list(STATES)}),
-        Parameter("category", "What it is about.", lambda: {"enum": list(categories.known())}),
+        Parameter("category", "What it is about.", lambda: {"enum": list(categories.get_all_categories())}),
         PLACE,
         Parameter(
             "q",
@@ -74,9 +80,9 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
         rows = rows.filter(Q(opened_at__lt=last["opened_at"]) | Q(opened_at=last["opened_at"], pk__lt=last["pk"]))
     # One row more than the limit shows whether there is a next page.
     found = list(rows[: limit + 1])
-    near = homes()
+    near = map_communities_by_path()
     more = build_next_page_url(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
-    return ApiResult({"items": [facts(row, near) for row in found[:limit]], "next": more})
+    return ApiResult({"items": [serialize_matter(row, near) for row in found[:limit]], "next": more})
 
 
 @api_endpoint(
@@ -92,7 +98,7 @@ def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # no
     row = gate.get_visible_or_404(rows, ANONYMOUS, "export", thread__number=given["number"])
     promises = Commitment.objects.filter(matter=row).select_related("owner").order_by("round", "promised_at", "pk")
     value = {
-        **facts(row, homes()),
+        **serialize_matter(row, map_communities_by_path()),
         "promises": [
             {
                 "owner": one.owner.name,
@@ -101,15 +107,22 @@ def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # no
                 "due_on": one.due_on.isoformat(),
                 "first_due_on": (one.first_on or one.due_on).isoformat(),
                 "asked_due_on": one.wanted_on.isoformat() if one.wanted_on and one.asks else None,
-                "promised_at": moment(one.promised_at),
-                "delivered_at": moment(one.delivered_at),
-                "dropped_at": moment(one.dropped_at),
+                "promised_at": format_local_timestamp(one.promised_at),
+                "delivered_at": format_local_timestamp(one.delivered_at),
+                "dropped_at": format_local_timestamp(one.dropped_at),
             }
             for one in promises
         ],
         "timeline": [
-            {"seq": one.seq, "at": moment(one.at), "verb": one.verb, "who": one.who, "what": one.what, "text": one.text}
-            for one in story(row.thread)
+            {
+                "seq": one.seq,
+                "at": format_local_timestamp(one.at),
+                "verb": one.verb,
+                "who": one.who,
+                "what": one.what,
+                "text": one.text,
+            }
+            for one in build_thread_history(row.thread)
         ],
         "merged_into": row.merged_into or None,
     }
@@ -119,7 +132,7 @@ def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # no
 @lru_cache(maxsize=2)
 def _build_matters_csv(_etag: str) -> tuple[bytes, ...]:
     """Return the CSV of all matters in chunks, cached in memory so that no withdrawn text stays on disk."""
-    whole = b"".join(stream_csv(table(all_facts(_filter_public_matters({}, timezone.now())))))
+    whole = b"".join(stream_csv(iter_matter_table_rows(serialize_matters(_filter_public_matters({}, timezone.now())))))
     return tuple(whole[at : at + CHUNK] for at in range(0, len(whole), CHUNK))
 
 

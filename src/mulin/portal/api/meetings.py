@@ -9,8 +9,13 @@ from typing import Any
 from django.http import Http404
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.deliberation.queries.meeting import Topic, Vote, record, shown
-from mulin.apps.voice.queries.facts import homes, moment
+from mulin.apps.deliberation.queries.meeting import (
+    AgendaItemSummary,
+    CountedMotion,
+    build_meeting_page,
+    load_meeting_record,
+)
+from mulin.apps.voice.queries.facts import format_local_timestamp, map_communities_by_path
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
@@ -35,7 +40,7 @@ def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
         "place_name": place.name if place else "",
         "place_name_en": place.name_en if place else "",
         "room": row.room,
-        "starts_at": moment(row.starts_at),
+        "starts_at": format_local_timestamp(row.starts_at),
         "state": row.state,
         "convenor": row.convenor.name if row.convenor else None,
         "convenor_en": row.convenor.name_en if row.convenor else None,
@@ -67,7 +72,7 @@ def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  #
             raise Http404
         rows = rows.filter(pk__lt=last)
     found = list(rows[: limit + 1])
-    near = homes()
+    near = map_communities_by_path()
     more = build_next_page_url(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
     return ApiResult({"items": [_serialize_meeting(row, near) for row in found[:limit]], "next": more})
 
@@ -83,9 +88,9 @@ def get_meeting_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return a meeting's public data: agenda, votes, attendance counts and invitees."""
     rows = Meeting.objects.select_related("thread", "convenor", "place")
     row = gate.get_visible_or_404(rows, ANONYMOUS, "export", thread__number=given["number"])
-    there = shown(record(row), ANONYMOUS, now=now)
+    there = build_meeting_page(load_meeting_record(row), ANONYMOUS, now=now)
     value = {
-        **_serialize_meeting(row, homes()),
+        **_serialize_meeting(row, map_communities_by_path()),
         "notice": row.notice,
         "summary": row.summary,
         "agenda": [_serialize_agenda_item(topic) for topic in there.topics],
@@ -101,7 +106,7 @@ def get_meeting_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     return ApiResult(value, max([row.thread.changed_at, *resolved]))
 
 
-def _serialize_agenda_item(topic: Topic) -> dict[str, Any]:
+def _serialize_agenda_item(topic: AgendaItemSummary) -> dict[str, Any]:
     return {
         "order": topic.order,
         "title": topic.item.title,
@@ -118,14 +123,14 @@ def _serialize_agenda_item(topic: Topic) -> dict[str, Any]:
                 "due_on": one.duty.due_on.isoformat(),
                 "budget_fen": one.duty.budget,
                 "matter": one.duty.number or None,
-                "done_at": moment(one.duty.done_at),
+                "done_at": format_local_timestamp(one.duty.done_at),
             }
             for one in topic.owed
         ],
     }
 
 
-def _serialize_vote(vote: Vote) -> dict[str, Any]:
+def _serialize_vote(vote: CountedMotion) -> dict[str, Any]:
     counted = vote.counted
     return {
         "text": vote.text,

@@ -8,9 +8,9 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.queries.rates import Narrow, least_on, table, three
-from mulin.apps.voice.queries.rates import Three as Rates
-from mulin.apps.voice.rules.rates import Rate, months
+from mulin.apps.voice.queries.rates import RateScope, compute_rates, compute_rates_by_group, get_minimum_sample_on
+from mulin.apps.voice.queries.rates import RateSet as Rates
+from mulin.apps.voice.rules.rates import Rate, list_months_back
 from mulin.core.records.days import to_local_date
 from mulin.portal.api import shapes
 from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
@@ -42,13 +42,13 @@ def _serialize_rates(found: Rates) -> dict[str, Any]:
 def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
     today = to_local_date(now)
-    span = tuple(months(int(f"{today:%Y%m}"), given["months"]))
-    narrow, least = Narrow(span, place=given.get("place", "")), least_on(today)
-    by_place = table("community", narrow, now=now, least=least)
+    span = tuple(list_months_back(int(f"{today:%Y%m}"), given["months"]))
+    narrow, least = RateScope(span, place=given.get("place", "")), get_minimum_sample_on(today)
+    by_place = compute_rates_by_group("community", narrow, now=now, least=least)
     value = {
         "months": [f"{month // 100}-{month % 100:02}" for month in span],
         "least": least,
-        **_serialize_rates(three(narrow, now=now, least=least)),
+        **_serialize_rates(compute_rates(narrow, now=now, least=least)),
         "places": [{"place": path, **_serialize_rates(found)} for path, found in sorted(by_place.items())],
     }
     return ApiResult(value)

@@ -8,7 +8,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.queries.facts import moment
+from mulin.apps.voice.queries.facts import format_local_timestamp
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.records.entry_text import describe_entry, get_resident_label
 from mulin.core.records.queries import list_register_entries
@@ -43,7 +43,7 @@ def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiRe
     items = [
         {
             "seq": row.seq,
-            "at": moment(row.at),
+            "at": format_local_timestamp(row.at),
             "number": row.thread.number,
             "kind": row.thread.kind,
             "verb": row.verb,

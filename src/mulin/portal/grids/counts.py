@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.matter_filters import match_state
+from mulin.apps.voice.queries.matter_filters import match_matter_state
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.people.facts.households import build_household_key
@@ -116,7 +116,9 @@ class GridCounts:
 
     @cached_property
     def _matters(self) -> Counter[Area]:
-        rows = Matter.objects.filter(self.viewer.build_scope_filter("voice.read"), match_state("running", self.now))
+        rows = Matter.objects.filter(
+            self.viewer.build_scope_filter("voice.read"), match_matter_state("running", self.now)
+        )
         return Counter(map(self._get_area_of_path, rows.values_list("place_path", flat=True)))
 
     def build_matter_cell(self, area: Area) -> Cell:

@@ -22,12 +22,12 @@ from mulin.apps.culture.models import Activity, Lesson
 from mulin.apps.culture.queries import associations
 from mulin.apps.culture.rules.kinds import KINDS
 from mulin.apps.diary.models import DiaryEntry
-from mulin.apps.diary.search import DIARY, marks_of
+from mulin.apps.diary.search import DIARY, get_author_search_tags
 from mulin.apps.mediation.models import Case
 from mulin.apps.nearby.models import Errand, HomeService
 from mulin.apps.press.models import Article, State
 from mulin.apps.press.models import Kind as ArticleKind
-from mulin.apps.press.queries.articles import published
+from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules import blocks
 from mulin.apps.press.search import ARTICLE
 from mulin.apps.sharing.queries import catalogue
@@ -128,7 +128,7 @@ def _search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:
 
 def _search_diary(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
     rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
-    return index.filter_by_search(rows, DIARY, words, marks=marks_of(viewer.ref))
+    return index.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref))
 
 
 def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
@@ -188,7 +188,7 @@ def _build_community_url(row: Cells) -> str:
 
 
 def _extract_article_text(written: str) -> str:
-    return "\n".join(blocks.words(blocks.load(written)))
+    return "\n".join(blocks.list_text_lines(blocks.load_blocks(written)))
 
 
 _NAMED = {"head": "name", "head_en": "name_en", "path": "place_path", "phone": "phone"}
@@ -295,7 +295,7 @@ FOR_ALL = (
     SearchSource(
         "articles",
         _("公告和文章"),
-        lambda _viewer, words: index.filter_by_search(published("", timezone.now()), ARTICLE, words),
+        lambda _viewer, words: index.filter_by_search(list_published_articles("", timezone.now()), ARTICLE, words),
         _make_url_builder("press:article"),
         {**_ARTICLE, "day": "publish_at", "label": "kind"},
         dict(ArticleKind.choices),
@@ -339,7 +339,7 @@ FOR_ALL = (
     SearchSource(
         "clubs",
         _("社团"),
-        lambda viewer, words: associations.listed(viewer, "search", words=words),
+        lambda viewer, words: associations.list_visible_associations(viewer, "search", words=words),
         _make_url_builder("culture:association"),
         {"key": NUMBER, "head": "group__name", "head_en": "group__name_en", "text": "purpose"}
         | {"path": "group__place_path"},
@@ -356,7 +356,7 @@ FOR_ALL = (
     SearchSource(
         "items",
         _("能借的书和东西"),
-        lambda viewer, words: gate.filter_visible(catalogue.found(words), viewer, "search"),
+        lambda viewer, words: gate.filter_visible(catalogue.search_catalogue(words), viewer, "search"),
         _make_url_builder("sharing:item"),
         {"key": "uuid", "head": "title", "text": "about", "label": "author"},
     ),

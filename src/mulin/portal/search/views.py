@@ -22,7 +22,7 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.surveys.models import Survey
 from mulin.apps.voice import search as voice_search
 from mulin.apps.voice.models import Correction, Matter, Voice
-from mulin.apps.voice.queries.voices import reached_at, spoke_as
+from mulin.apps.voice.queries.voices import match_speaker_phone, match_unregistered_speaker
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -77,7 +77,7 @@ class StaffSearchSection:
 def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     rows = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*MATTER_FIELDS)
     found = search_index.filter_by_search(
-        rows, voice_search.MATTER, words, marks=voice_search.marks_for(viewer, "voice.read")
+        rows, voice_search.MATTER, words, marks=voice_search.list_viewer_community_tags(viewer, "voice.read")
     )
     return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
@@ -92,15 +92,17 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     rows = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS)
     rows = rows.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
     if number := phones.parse_phone_search(words):
-        rung = gate.filter_visible(rows.filter(reached_at(number)), viewer, "search").filter(
+        rung = gate.filter_visible(rows.filter(match_speaker_phone(number)), viewer, "search").filter(
             viewer.build_scope_filter("voice.read")
         )
         if rung.exists():
             return rung.order_by("-heard_at", "-pk")
-    marks = voice_search.marks_for(viewer, "voice.read")
+    marks = voice_search.list_viewer_community_tags(viewer, "voice.read")
     found = search_index.filter_by_search(rows, voice_search.VOICE, words, marks=marks)
     typed = normalize_input(words) or words
-    named = Q(ticket=typed) if number else Q(ticket=typed) | spoke_as(typed, marks)  # or the name and door she gave
+    named = (
+        Q(ticket=typed) if number else Q(ticket=typed) | match_unregistered_speaker(typed, marks)
+    )  # or the name and door she gave
     if PARTIAL_NUMBER.fullmatch(typed):
         named |= Q(thread__number__icontains=typed)
     if (called := Voice.objects.filter(named, viewer.build_scope_filter("voice.read", lookup="below"))).exists():
@@ -109,7 +111,7 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
 
 
 def _build_voice_hit(row: Voice, words: Sequence[str]) -> SearchHit:
-    said = voice_search.said(row.words.text, row.where, *(one.words.text for one in row.corrections.all()))
+    said = voice_search.join_search_text(row.words.text, row.where, *(one.words.text for one in row.corrections.all()))
     beside = (row.staff_state, row.staff_channel, str(row.place.title), day(row.heard_at))
     url = reverse("voice:voice_desk", args=[row.thread.number])
     return SearchHit(url, [Piece(row.thread.number, found=False)], excerpt(said, words), beside)

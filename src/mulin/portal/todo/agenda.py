@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.care.models import Visit
-from mulin.apps.care.queries.pairs import arranged
+from mulin.apps.care.queries.pairs import select_managed_pairs
 from mulin.apps.voice.models import VoiceLink
-from mulin.apps.voice.queries.counted import once
+from mulin.apps.voice.queries.counted import cache_count
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -66,7 +66,7 @@ def _list_todays_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
         return
     today = to_local_date(now)
     rows = Visit.objects.filter(
-        pair__in=arranged(viewer), starts_at__gte=start_of_day(today), starts_at__lt=end_of_day(today)
+        pair__in=select_managed_pairs(viewer), starts_at__gte=start_of_day(today), starts_at__lt=end_of_day(today)
     )
     rows = rows.filter(state__in=[Visit.State.PLANNED, Visit.State.BEGUN]).order_by("starts_at", "pk")
     visits = list(rows.values_list("starts_at", "pair__helper__person__name", "pair__uuid"))
@@ -86,4 +86,4 @@ def list_recurring_matters(viewer: Viewer, now: datetime) -> list[RecurringMatte
     links = VoiceLink.objects.filter(here, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
     counted = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
     rows = counted.order_by("-n", "-matter__thread__number")[:TOPICS]
-    return once(lambda: [RecurringMatter(*row) for row in rows], "topics", here, now=now)
+    return cache_count(lambda: [RecurringMatter(*row) for row in rows], "topics", here, now=now)

@@ -13,8 +13,8 @@ from django.utils.translation import ngettext
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.counted import once
-from mulin.apps.voice.queries.matters import in_state
+from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
@@ -44,7 +44,11 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
             _build_task_type_figure(items, _("待办结"), "voice.unit_deliver"),
         ]
     if viewer.can_somewhere("voice.judge"):
-        own.append(DashboardFigure(_("待回访居民"), voices.to_ask(viewer).count(), reverse("voice:calls")))
+        own.append(
+            DashboardFigure(
+                _("待回访居民"), voices.list_voices_awaiting_evaluation(viewer).count(), reverse("voice:calls")
+            )
+        )
     if viewer.can_somewhere("care.confirm") and get_feature_switches().is_enabled_for("care.confirm", viewer):
         own.append(
             _build_task_type_figure(items, _("待核实走访"), "care.confirm")._replace(href=reverse("care:confirming"))
@@ -72,13 +76,16 @@ def _build_task_view_figure(items: Sequence[TaskItem], label: str, view: str) ->
 
 def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
     today, here = to_local_date(now), viewer.build_scope_filter("voice.read", lookup="below")
-    found = voices.waiting(viewer).aggregate(
+    found = voices.list_unhandled_voices(viewer).aggregate(
         waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=start_of_day(today)))
     )
     found |= Matter.objects.filter(here, phase__in=[*LIVE, *JUDGING]).aggregate(
-        oldest=Min("due_at", filter=in_state("late", now)),
+        oldest=Min("due_at", filter=build_state_condition("late", now)),
         done=Count("pk", filter=Q(phase=Phase.DONE)),
-        **{state: Count("pk", filter=in_state(state, now)) for state in ("running", "late", "week", "judging")},
+        **{
+            state: Count("pk", filter=build_state_condition(state, now))
+            for state in ("running", "late", "week", "judging")
+        },
     )
     solved = Matter.objects.filter(here, outcome=Outcome.SOLVED, closed_at__gte=start_of_day(today.replace(day=1)))
     return found | {"solved": solved.exclude(phase=Phase.MERGED).count()}
@@ -86,7 +93,9 @@ def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
 
 def _list_matter_figures(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
     today = to_local_date(now)
-    n = once(lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now)
+    n = cache_count(
+        lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now
+    )
     # A deadline at midnight belongs to the day before, hence the second.
     longest = (today - to_local_date(n["oldest"] - timedelta(seconds=1))).days if n["oldest"] else 0
 

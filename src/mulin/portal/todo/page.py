@@ -97,6 +97,6 @@ def show_todo_page(request: Request) -> HttpResponse:
         "records": viewer.can_somewhere("voice.record"),
         "manages": viewer.can_somewhere("access.manage"),
         "shortcuts": list_menu_shortcuts(viewer) if reads else [],
-        "stacks": voices.open_stacks(viewer) if reads else [],
+        "stacks": voices.list_unprinted_batches(viewer) if reads else [],
     }
     return render(request, "todo/page.html", context)

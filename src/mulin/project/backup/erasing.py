@@ -86,7 +86,7 @@ def _texts(keys: Keys, now: datetime) -> int:
     taken_back = sorted(set(there.values_list("uuid", flat=True)) & keys.withdrawn)
     withdrawn = [there.select_related("thread", "words").get(uuid=name) for name in taken_back]
     for voice in withdrawn:
-        intake.withdraw(number=voice.thread.number, by=BY, now=now, forget=voice.words.uuid in gone)
+        intake.withdraw_voice(number=voice.thread.number, by=BY, now=now, forget=voice.words.uuid in gone)
     silent = {row.uuid: row for row in _named(Sealed.objects.filter(shredded_at=None), gone)}
     with write_to_register(by=BY, now=now) as writer:
         for thread, names in _said(set(silent)).items():

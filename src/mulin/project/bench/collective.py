@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.rules.sharing import share_out
+from mulin.apps.collective.rules.sharing import apportion_by_stakes
 from mulin.project.bench import Figure, Options, interleave
 from mulin.project.bench.cluster import database_url
 from mulin.project.bench.pages import town
@@ -42,10 +42,10 @@ def sharing(sums: int) -> Iterator[Figure]:
     """Time apportioning a sum among 5,000 random stakes, and check that no fen is lost for random sums."""
     chance = random.Random(0)  # noqa: S311
     stakes = [chance.randint(1, 3000) for _ in range(MEMBERS)]
-    took = interleave(9, ours=lambda: share_out(123_456_789_01, stakes))["ours"]
+    took = interleave(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
     yield Figure("share5000.cpu_s", took.cpu_s, "s", 9, target=0.1)
     tried = [chance.randint(1, 10 ** chance.randint(0, 11)) for _ in range(sums)]
-    off = sum(abs(sum(share_out(fen, stakes)) - fen) for fen in tried)
+    off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in tried)
     yield Figure("share5000.fen_off", off, target=0, note=f"over {sums} sums")
 
 
@@ -118,10 +118,10 @@ def stored(rows: int) -> Iterator[Figure]:
     came = [
         (row, due.day, due.fen, due.day, "", None)
         for row in kept.contracts.all()
-        for due in queries.dues(row)
+        for due in queries.list_contract_instalments(row)
         if due.day < rent.add_months(today, -2)
     ]
-    contracts.pay_all(books=kept, payments=came, **acting)
+    contracts.record_rent_payments(books=kept, payments=came, **acting)
     client, url = Client(HTTP_HOST="localhost"), reverse("collective:board", args=[kept.thread.number])
 
     def ask() -> bytes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from mulin.apps.press.paper.identity import packed, types
+from mulin.apps.press.paper.identity import load_logo_fonts, pack_drawings_as_zip
 from mulin.engines import identity
 from mulin.project.bench import Figure, Options, interleave
 from mulin.project.demo.layout import COMMUNITIES
@@ -39,8 +39,8 @@ def run(options: Options) -> Iterator[Figure]:
 
     def made() -> None:
         face = next(faces)
-        drawn = identity.kit(face, types(), CONTACT, board=BOARD, rooms=ROOMS, houses=HOUSES, floors=FLOORS)
-        sizes.append(len(packed(face, drawn)))
+        drawn = identity.kit(face, load_logo_fonts(), CONTACT, board=BOARD, rooms=ROOMS, houses=HOUSES, floors=FLOORS)
+        sizes.append(len(pack_drawings_as_zip(face, drawn)))
 
     timing = interleave(len(plans), ours=made)["ours"]
     note = "CPU: marks, paper, 5 doors, 44 houses, 6 storeys as SVG and PDF, style sheet, favicon, ZIP"

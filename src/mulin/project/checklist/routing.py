@@ -10,7 +10,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.rules.routing import choose
+from mulin.apps.voice.rules.routing import choose_route
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_responsible_units
@@ -61,7 +61,7 @@ class RoutingTable:
     def find_firm(self, place: Place) -> Group | None:
         """Return a place's property firm by the routes or, before the first save, its only registered firm."""
         firms, routes = self.list_firms(place), [*self._usual.values(), *self.own]
-        chosen = (choose(routes, place.path, category) for category in {row.category for row in routes})
+        chosen = (choose_route(routes, place.path, category) for category in {row.category for row in routes})
         named = [row for row in chosen if row and row.unit in firms]
         if named:
             return max(named, key=lambda row: (len(row.place_path), row.pk)).unit

@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.routing import choose
+from mulin.apps.voice.rules.routing import choose_route
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
@@ -44,9 +44,9 @@ class RoutingForm(PreviewedForm):
                     )
         handlers = [(FIRM, _("小区的物业")), (COMMITTEE, _("居（村）委会"))]
         handlers += [(key, unit.title) for key, unit in table.street_units.items()]
-        self._categories = {f"category_{code}": code for code in categories.names()}
+        self._categories = {f"category_{code}": code for code in categories.get_current_category_names()}
         for name, code in self._categories.items():
-            label, initial = categories.name(code), table.find_handler(code)
+            label, initial = categories.get_category_name(code), table.find_handler(code)
             self.fields[name] = forms.ChoiceField(label=label, choices=handlers, initial=initial)
 
     def list_firm_fields(self) -> list[forms.BoundField]:
@@ -113,10 +113,10 @@ def _build_preview(table: RoutingTable, planned: Routes, firms: dict[Place, Grou
             taken: dict[Group, list[str]] = defaultdict(list)
             for (where, category), unit in sorted(planned.items(), key=lambda route: not route[0][1]):
                 if where == place:
-                    taken[unit].append(categories.name(category) if category else _("其余的事"))
+                    taken[unit].append(categories.get_category_name(category) if category else _("其余的事"))
             label = home.title if place == home else f"{home.title} · {place.title}"
             rows += [[label, unit.title, _("、").join(names)] for unit, names in taken.items()]
-            if place.kind == Kind.COMPOUND and not firms.get(place) and not choose(table.own, place.path, ""):
+            if place.kind == Kind.COMPOUND and not firms.get(place) and not choose_route(table.own, place.path, ""):
                 without.append(place)
     notes = []
     if without:

@@ -11,7 +11,7 @@ from typing import Any
 
 from mulin.apps.care.models import Helper
 from mulin.apps.culture.actions import dates, places, planning, rolls, signing
-from mulin.apps.culture.actions.planning import Seats, When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.rules.money import KINDS
 from mulin.core.people.guests import GuestDetails
@@ -69,10 +69,10 @@ class Neighbourhood:
 
     def build_session(
         self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = ""
-    ) -> When:
+    ) -> OccasionPlan:
         """Build a session in a facility on the map, or at a named spot if the map has no such facility."""
         found = self.rooms.get(room)
-        return When(
+        return OccasionPlan(
             self.get_demo_datetime(day, starts),
             self.get_demo_datetime(day, ends),
             found,
@@ -80,10 +80,14 @@ class Neighbourhood:
             helpers,
         )
 
-    def announce_activity(self, kind: str, words: Words, when: Sequence[When], now: datetime, **more: Any) -> Activity:
+    def announce_activity(
+        self, kind: str, words: ActivityDescription, when: Sequence[OccasionPlan], now: datetime, **more: Any
+    ) -> Activity:
         """Announce an activity as the community's worker."""
         self.stage.done += 1
-        return planning.announce(kind=kind, words=words, place=self.place, when=when, by=self.worker, now=now, **more)
+        return planning.announce_activity(
+            kind=kind, words=words, place=self.place, when=when, by=self.worker, now=now, **more
+        )
 
     def filter_current_residents(self, people: Sequence[Person]) -> list[Person]:
         """Return the given people who have not moved away, ordered by primary key."""
@@ -100,56 +104,65 @@ class Neighbourhood:
         self.turn += many
         with suppress(Refusal):
             if some:
-                signing.help_at(order=order, people=some, **self.build_action_kwargs(row, now))
+                signing.sign_up_helpers(order=order, people=some, **self.build_action_kwargs(row, now))
             return some
         return []
 
     def seed_course(
-        self, words: Words, day: int, weeks: int, seats: int, wanting: Sequence[Person], *, hour: float = 9
+        self,
+        words: ActivityDescription,
+        day: int,
+        weeks: int,
+        seats: int,
+        wanting: Sequence[Person],
+        *,
+        hour: float = 9,
     ) -> Play:
         """Seed a weekly course: announced on `day`, sign-ups closed on day 7, first lesson on day 10."""
         teacher, days = self.old[-1], [day + 10 + 7 * week for week in range(weeks)]
         yield (now := self.get_demo_datetime(day, 9))
         when = [self.build_session(one, hour, hour + 2, READING_ROOM, helpers=int(one == days[0])) for one in days]
-        window = Seats(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
+        window = PlaceSettings(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
         row = self.announce_activity("course", words, when, now, leader=teacher, seats=window)
         yield (now := self.get_demo_datetime(day + 2, 10))
-        signing.sign_up_all(
+        signing.sign_up_parties(
             parties=[[one] for one in self.filter_current_residents(wanting) if one != teacher],
             **self.build_action_kwargs(row, now),
         )
         tea = {1: self.assign_helpers(row, 1, 1, now)} if day + 10 < YEAR else {}
         yield (now := self.get_demo_datetime(day + 7, 17))
-        places.advance(now=now)
+        places.advance_due_lotteries(now=now)
         yield (now := self.get_demo_datetime(day + 8, 8))
-        places.advance(now=now)  # most nights of the demo only seal the day
+        places.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
         if row.sign_ups.filter(rank__isnull=False).exists():
-            places.posted(**self.build_action_kwargs(row, now))
+            places.record_draw_posted(**self.build_action_kwargs(row, now))
         for order, one in enumerate(days, 1):
             yield (now := self.get_demo_datetime(one + 1, 9))  # so yesterday's roll is still to be typed
             listed = list(row.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
             away = [who for who in listed if self.chance.random() < 0.12]
             came = [*(who for who in listed if who not in away), *tea.get(order, ())]
-            rolls.take(order=order, came=came, excused=away[:1], signed=True, **self.build_action_kwargs(row, now))
+            rolls.record_attendance(
+                order=order, came=came, excused=away[:1], signed=True, **self.build_action_kwargs(row, now)
+            )
 
-    def seed_running_course(self, words: Words, ahead: int, hour: int) -> Play:
+    def seed_running_course(self, words: ActivityDescription, ahead: int, hour: int) -> Play:
         """Seed a four-lesson course whose first lesson is over and whose second is in `ahead` days."""
         first = YEAR + ahead - 7
         room = Facility.objects.filter(need="activity", place_path__startswith=self.place.path).order_by("pk").first()
         yield (now := self.get_demo_datetime(first - 8, 10))
         spot = room.name if room else self.place.name
         when = [self.build_session(first + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
-        row = self.announce_activity("course", words, when, now, seats=Seats(16))
-        signing.sign_up_all(
+        row = self.announce_activity("course", words, when, now, seats=PlaceSettings(16))
+        signing.sign_up_parties(
             parties=[[one] for one in self.filter_current_residents(self.old[: 6 + ahead])],
             **self.build_action_kwargs(row, now),
         )
         if not Person.with_guests.filter(guest=True).exists():  # somebody's sister from the next town
-            signing.sign_up(party=[GUEST], **self.build_action_kwargs(row, now))
+            signing.sign_up_party(party=[GUEST], **self.build_action_kwargs(row, now))
         yield (now := self.get_demo_datetime(first, hour + 2))
-        places.advance(now=now)  # most nights of the demo only seal the day
+        places.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
         came = list(row.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
-        rolls.take(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
+        rolls.record_attendance(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
 
     def telephone(self) -> Play:
         """Seed three terms of an oversubscribed smartphone course.
@@ -162,7 +175,7 @@ class Neighbourhood:
             wanting, fresh = [*waiting, *fresh[:new]], [*fresh[new:], *fresh[:new]]
             wanting = list(dict.fromkeys(wanting))
             yield from self.seed_course(
-                Words(name, PHONE), day, 2 if day < 200 else 4, min(seats, len(wanting) * 3 // 4), wanting
+                ActivityDescription(name, PHONE), day, 2 if day < 200 else 4, min(seats, len(wanting) * 3 // 4), wanting
             )
             lost = SignUp.objects.filter(activity__title=name, lost=True).select_related("person").order_by("pk")
             waiting = [one.person for one in lost if one.person]
@@ -182,28 +195,30 @@ class Neighbourhood:
             )
             for kind, what, plan, real in lines
         ]
-        planning.book(sums=sums, **self.build_action_kwargs(row, now))
+        planning.record_activity_money(sums=sums, **self.build_action_kwargs(row, now))
 
     def seed_flower_campaign(self) -> Play:
         """Seed a campaign of flowers for housebound residents, with a report that admits low turnout."""
         lines = [("gift", "花店捐的钱", 500, 500), ("things", "花苗八十盆", 480, 452)]
         yield (now := self.get_demo_datetime(110, 10))
-        words = Words(
+        words = ActivityDescription(
             "阳光+鲜花", "一起把花苗装盆，送到不大出门的邻居家里。", hope="每位独居老人窗台上有一盆花", hoped=60
         )
         row = self.announce_activity("campaign", words, [self.build_session(120, 9, 11, PARK, 4)], now)
         self.record_activity_money(row, lines, now, planned=True)
         helping = self.assign_helpers(row, 1, 4, now)
         yield (now := self.get_demo_datetime(120, 14))
-        rolls.take(
+        rolls.record_attendance(
             order=1,
             came=[*helping, *self.filter_current_residents(self.old[:9])],
             guests=31,
             **self.build_action_kwargs(row, now),
         )
-        rolls.confirm(order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)})
+        rolls.confirm_helper_shifts(
+            order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
+        )
         self.record_activity_money(row, lines, now, planned=False)
-        planning.report(
+        planning.report_activity_outcome(
             outcome="花都送到了。来的人比想的少，下回避开接孩子的钟点，早一个星期贴通知。",
             **self.build_action_kwargs(row, now),
         )
@@ -212,7 +227,7 @@ class Neighbourhood:
         """Seed a three-day festival led by the resident who holds the community's neighbour card."""
         plan, first = stories.read(Path(__file__).with_name("festival.toml")), YEAR - 2
         yield (now := self.get_demo_datetime(YEAR - 20, 10))
-        words = Words(
+        words = ActivityDescription(
             "桂花新村睦邻节",
             "三天，三十个节目和摊位，都是邻居自己张罗的。带上板凳，带上要磨的刀。",
             rain_plan="小雨搭棚照常；大雨当天的不办，头天晚上通知。",
@@ -226,7 +241,13 @@ class Neighbourhood:
                 hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
                 when = self.build_session(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
                 items.append(
-                    (day, wanted, self.announce_activity(kind, Words(title, needs=needs), [when], now, parent=whole))
+                    (
+                        day,
+                        wanted,
+                        self.announce_activity(
+                            kind, ActivityDescription(title, needs=needs), [when], now, parent=whole
+                        ),
+                    )
                 )
             self.record_activity_money(whole, plan["money"], now, planned=True)
         yield (now := self.get_demo_datetime(YEAR - 5, 15))
@@ -237,14 +258,16 @@ class Neighbourhood:
         with write_to_register(by=self.worker, now=now):
             for row in (row for day, _wanted, row in items if day == 0):
                 guests = self.chance.randint(18, 70)
-                rolls.take(order=1, came=helping.get(row.pk, ()), guests=guests, **self.build_action_kwargs(row, now))
+                rolls.record_attendance(
+                    order=1, came=helping.get(row.pk, ()), guests=guests, **self.build_action_kwargs(row, now)
+                )
                 if helping.get(row.pk):
-                    rolls.confirm(
+                    rolls.confirm_helper_shifts(
                         order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
                     )
             self.record_activity_money(whole, plan["money"], now, planned=False)
         yield (now := self.get_demo_datetime(first, 19))
-        dates.change_day(
+        dates.move_or_cancel_day(
             day=day_of(self.stage.today, first + 1), why="预报全天大雨", **self.build_action_kwargs(whole, now)
         )
 
@@ -253,15 +276,15 @@ def live(stage: Stage, communities: set[str]) -> Iterator[Play]:
     """Yield one timeline for each demo course, campaign and festival in the given communities."""
     for code, ahead, hour, title, text in ELSEWHERE:
         if code in communities and len((there := Neighbourhood(stage, code)).old) >= FEWEST:
-            yield there.seed_running_course(Words(title, text), ahead, hour)
+            yield there.seed_running_course(ActivityDescription(title, text), ahead, hour)
     if HOME not in communities or len((here := Neighbourhood(stage)).old) < FEWEST:
         return
     yield here.telephone()
-    fraud = Words("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")
+    fraud = ActivityDescription("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")
     yield here.seed_course(fraud, 280, 2, 20, here.old[5:21], hour=14)
-    pills = Words("血压和吃药", "社区医院的医生来讲。把家里正在吃的药带来，一盒一盒看。")
+    pills = ActivityDescription("血压和吃药", "社区医院的医生来讲。把家里正在吃的药带来，一盒一盒看。")
     yield here.seed_course(pills, YEAR - 18, 6, 20, here.old[10:28], hour=14)
-    brush = Words("从头学写毛笔字", "没拿过毛笔也能来，纸和墨这里有。")
+    brush = ActivityDescription("从头学写毛笔字", "没拿过毛笔也能来，纸和墨这里有。")
     yield here.seed_course(brush, YEAR - 4, 6, 12, here.old[-15:-1])
     yield here.seed_flower_campaign()
     yield here.seed_festival()

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.press.actions import photos, reviewing, writing
-from mulin.apps.press.actions.photos import Taken
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Article, Photo
 from mulin.apps.press.queries import reading
 from mulin.apps.press.rules import notation
@@ -77,15 +77,15 @@ class Written:
                 stage.cast.get_office_member(0),
             )
 
-    def said(self, **changed: str) -> Wording:
-        """Build the article's `Wording` from its TOML row, with optional overrides."""
+    def said(self, **changed: str) -> ArticleContent:
+        """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
         raw = {**self.raw, **changed}
         until = raw.get("until")
         last = coming(until, self.day) if isinstance(until, str) else day_of(self.stage.today, until) if until else None
-        known = reading.known(self.place.path)
+        known = reading.build_markup_vocabulary(self.place.path)
         names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
-        return Wording(
-            blocks=notation.read(filled(raw["text"], self.day), known),
+        return ArticleContent(
+            blocks=notation.parse_article_markup(filled(raw["text"], self.day), known),
             kind=raw.get("kind", "story"),
             byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
             until=last,
@@ -101,10 +101,10 @@ class Written:
     def _add_photos(self, article: Article, now: datetime) -> None:
         captions, person = self.raw.get("photos", []), self.person
         for caption in captions:
-            taken = Taken(caption, self.writer.name)
+            taken = PhotoDetails(caption, self.writer.name)
             if person and caption == captions[-1]:
                 taken = replace(taken, people=Photo.People.AGREED, shown=[person])
-            photos.add(uuid=article.uuid, data=photo(caption), taken=taken, by=self.writer, now=now)
+            photos.add_article_photo(uuid=article.uuid, data=photo(caption), taken=taken, by=self.writer, now=now)
 
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
@@ -112,9 +112,9 @@ class Written:
         yield now
         right, wrong = self.raw.get("before", ("", ""))
         first = self.said(text=self.raw["text"].replace(right, wrong)) if right else self.said()
-        article = writing.begin(said=first, place=self.place, by=self.writer, now=now)
+        article = writing.create_article(said=first, place=self.place, by=self.writer, now=now)
         self._add_photos(article, now)
-        reviewing.send(uuid=article.uuid, by=self.writer, now=now)
+        reviewing.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
         self.stage.done += 2
         if step == "review":
             return
@@ -122,9 +122,9 @@ class Written:
         yield now
         self.stage.done += 1
         if step == "draft":
-            reviewing.give_back(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
+            reviewing.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
             return
-        reviewing.approve(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
+        reviewing.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
         yield from self._seed_later_changes(article, self.reader, now + LATER)
 
     def _seed_later_changes(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
@@ -132,13 +132,13 @@ class Written:
         raw = self.raw
         if "correction" in raw:
             yield now
-            writing.correct(
+            writing.correct_article(
                 uuid=article.uuid, said=self.said(), correction=raw["correction"], based_on=1, by=by, now=now
             )
-            reviewing.confirm(uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now)
+            reviewing.confirm_published_article(uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now)
         if "withdraw" in raw:
             yield now
-            reviewing.withdraw(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
+            reviewing.withdraw_article(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
         if "regret" in raw and self.person:
             now += timedelta(days=raw["regret"])
             yield now

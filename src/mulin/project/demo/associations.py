@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.culture.actions import associations, lessons, planning, rolls
-from mulin.apps.culture.actions.associations import About
+from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Activity, Association
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
 from mulin.apps.press.actions import praising, reviewing
-from mulin.apps.press.actions.writing import Wording
+from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
 from mulin.core.gate import SYSTEM
@@ -29,7 +29,9 @@ from mulin.project.demo.telling import Stage
 
 Play = Iterator[datetime]
 REGISTERED, ASLEEP, CHOIR = "百果助老协会", "采茶戏班", "桂花合唱团"
-CREDIT_CODE = "51000000MJ0000001" + filing.check_sign("51000000MJ0000001")  # of a region that does not exist
+CREDIT_CODE = "51000000MJ0000001" + filing.compute_credit_check_character(
+    "51000000MJ0000001"
+)  # of a region that does not exist
 IDEAS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}  # and how many have joined
 SPENT = {
     CHOIR: ("歌本三十册", 360_00),
@@ -76,8 +78,10 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
                 cards = {viewer.person for (home, _name), viewer in stage.cards.items() if home == code}
                 members = [*(one for one in stage.people.values() if str(one.uuid) in cards), *members]
             usual = "leisure" if kind == "culture" else "service"
-            row = associations.found(
-                about=About(name, kind, next(iter(field), usual), purpose, meets, "住在附近的都可以，不收钱"),
+            row = associations.found_association(
+                about=AssociationProfile(
+                    name, kind, next(iter(field), usual), purpose, meets, "住在附近的都可以，不收钱"
+                ),
                 place=stage.ground.communities[code] if code else stage.ground.street,
                 leader=members[0],
                 members=members,
@@ -85,9 +89,9 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
                 now=now,
             )
             step = filing.REGISTERED if name == REGISTERED else filing.FILED
-            terms = filing.USUAL[step]
+            terms = filing.DEFAULT_REQUIREMENTS[step]
             if name not in IDEAS and len(members) >= terms.members:
-                associations.file(
+                associations.record_association_filing(
                     number=row.number, step=step, papers=terms.papers, fen=terms.fen, code=CREDIT_CODE,
                     on=to_local_date(now) - timedelta(days=chance.randint(60, 2500)), by=office, now=now,
                 )  # fmt: skip
@@ -97,7 +101,10 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
 def _year(stage: Stage) -> Play:
     """Seed grants and purchases, one suspended association, one filing request and this year's accounts."""
     office = stage.cast.get_office_member(2)
-    rows = {row.group.name: row for row in queries.rows().filter(group__name__in=[*SPENT, ASLEEP, *IDEAS])}
+    rows = {
+        row.group.name: row
+        for row in queries.get_association_queryset().filter(group__name__in=[*SPENT, ASLEEP, *IDEAS])
+    }
     spending = [(rows[name], *bought) for name, bought in SPENT.items() if name in rows]
     yield (now := start_of_day(day_of(stage.today, 120)) + TEN)
     day = to_local_date(now)
@@ -110,35 +117,39 @@ def _year(stage: Stage) -> Play:
     yield (now := start_of_day(day_of(stage.today, 280)) + TEN)
     if ASLEEP in rows and rows[ASLEEP].state == filing.FILED:
         why = "拉琴的师傅去外地带孙子了，开春再排。"
-        associations.stop(number=rows[ASLEEP].number, why=why, for_good=False, by=office, now=now)
+        associations.suspend_or_close_association(
+            number=rows[ASLEEP].number, why=why, for_good=False, by=office, now=now
+        )
     yield (now := start_of_day(day_of(stage.today, YEAR - 1)) + timedelta(hours=16))
     with write_to_register(by=office, now=now):
         for row, _what, _fen in spending:
-            associations.post(number=row.number, year=to_local_date(now).year, by=office, now=now)
+            associations.post_annual_account(number=row.number, year=to_local_date(now).year, by=office, now=now)
     for name in IDEAS.keys() & rows.keys():
-        if queries.members(rows[name]).count() >= filing.USUAL[filing.FILED].members:
-            associations.apply(number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now)
+        if queries.list_current_memberships(rows[name]).count() >= filing.DEFAULT_REQUIREMENTS[filing.FILED].members:
+            associations.request_association_filing(
+                number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now
+            )
     stage.done += len(spending) + 3
 
 
 def _practice(stage: Stage) -> Play:
     """Seed eight past and four future Tuesday choir rehearsals, so that the choir's report has data."""
-    if (row := queries.rows().filter(group__name=CHOIR).first()) is None:
+    if (row := queries.get_association_queryset().filter(group__name=CHOIR).first()) is None:
         return
     first = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
     mornings = [start_of_day(first + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
     worker, chance = stage.cast.get_worker("GH", 1), random.Random(CHOIR)  # noqa: S311
     yield (now := mornings[0] - timedelta(days=5))
-    when = [planning.When(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
-    made = planning.announce(
-        kind="practice", words=planning.Words("合唱团排练"), place=row.group.place, group=row.group, when=when,
+    when = [planning.OccasionPlan(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
+    made = planning.announce_activity(
+        kind="practice", words=planning.ActivityDescription("合唱团排练"), place=row.group.place, group=row.group, when=when,
         by=worker, now=now,
     )  # fmt: skip
-    singers = [one.person for one in queries.members(row).select_related("person").order_by("pk")]
+    singers = [one.person for one in queries.list_current_memberships(row).select_related("person").order_by("pk")]
     for order, morning in enumerate(mornings[:8], 1):
         yield (now := morning + timedelta(hours=2))
         came = [one for one in singers if chance.random() < 0.8]
-        rolls.take(number=made.number, order=order, came=came, by=worker, now=now)
+        rolls.record_attendance(number=made.number, order=order, came=came, by=worker, now=now)
     stage.done += 9
 
 
@@ -146,9 +157,9 @@ def _january(stage: Stage) -> Play:
     """Publish last year's accounts on 1 January for every association that must publish them."""
     year = stage.today.year
     yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
-    owing = Association.objects.filter(queries.owing(year - 1)).order_by("pk")
+    owing = Association.objects.filter(queries.build_owes_account_filter(year - 1)).order_by("pk")
     for number in owing.values_list("thread__number", flat=True):
-        associations.post(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
+        associations.post_annual_account(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
         stage.done += 1
 
 
@@ -159,11 +170,11 @@ def _lessons(stage: Stage) -> Play:
         course = (
             Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last() if "course" in raw else None
         )
-        words = lessons.Words(raw["title"], raw["text"], raw["teacher"], course)
+        words = lessons.LessonContent(raw["title"], raw["text"], raw["teacher"], course)
         with write_to_register(by=writer, now=now):
-            number = lessons.begin(words=words, place=stage.ground.street, by=writer, now=now).number
-            lessons.send(number=number, by=writer, now=now)
-            lessons.publish(number=number, by=stage.cast.get_office_member(0), now=now)
+            number = lessons.create_lesson(words=words, place=stage.ground.street, by=writer, now=now).number
+            lessons.submit_lesson_for_review(number=number, by=writer, now=now)
+            lessons.publish_lesson(number=number, by=stage.cast.get_office_member(0), now=now)
         stage.done += 3
 
 
@@ -171,17 +182,17 @@ def _praise(stage: Stage, raw: dict[str, Any]) -> Play:
     code = raw["community"]
     worker, (speaker, *_others, person) = stage.cast.get_worker(code, 0), _grown(stage)[code]
     yield (now := start_of_day(day_of(stage.today, raw["day"])) + TEN)
-    slip = intake.record(
+    slip = intake.record_voice(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,
         speaker=intake.Speaker(person=speaker), by=worker, now=now,
     )  # fmt: skip
     number = slip.voice.thread.number
-    said = Wording(raw["title"], (Paragraph(raw["text"].format(name=person.name)),), section=raw["section"])
-    article = praising.propose(voice=number, person=person, said=said, by=worker, now=now)
-    praising.agree(uuid=article.uuid, by=worker, now=now)
-    reviewing.send(uuid=article.uuid, by=worker, now=now)
-    reviewing.approve(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)
-    intake.answer(number=number, text="问过本人，登在好人好事里了。", by=worker, now=now)
+    said = ArticleContent(raw["title"], (Paragraph(raw["text"].format(name=person.name)),), section=raw["section"])
+    article = praising.create_praise_article(voice=number, person=person, said=said, by=worker, now=now)
+    praising.record_praise_consent(uuid=article.uuid, by=worker, now=now)
+    reviewing.submit_article_for_review(uuid=article.uuid, by=worker, now=now)
+    reviewing.approve_article(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)
+    intake.answer_voice_directly(number=number, text="问过本人，登在好人好事里了。", by=worker, now=now)
     stage.done += 6
 
 

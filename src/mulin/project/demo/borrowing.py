@@ -11,11 +11,11 @@ from typing import Any
 
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.sharing.actions import boxes, cataloguing, reserving, setup, waiting
-from mulin.apps.sharing.actions.cataloguing import Facts, Line
-from mulin.apps.sharing.actions.reserving import Wish
-from mulin.apps.sharing.models import Copy, Item, Kind, Loan, Station
+from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
+from mulin.apps.sharing.actions.reserving import RequestedPeriod
+from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.personal_data import DAYS
-from mulin.apps.sharing.rules.terms import holding
+from mulin.apps.sharing.rules.terms import select_lending_terms
 from mulin.apps.timebank.actions import offering
 from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
 from mulin.core.gate import SYSTEM, Viewer
@@ -38,7 +38,7 @@ DAY = timedelta(days=1)
 
 def _out(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
     """Build an unsaved open loan for bulk insertion; five hundred single actions would be too slow."""
-    loan = waiting.new_loan(copy.item, person, copy.station, at)
+    loan = waiting.build_loan_request(copy.item, person, copy.station, at)
     loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.OUT, copy, at, due
     return loan
 
@@ -69,7 +69,7 @@ class Lending:
             by, place = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code]
             if hours:
                 beside = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
-                said = facilities.Facts(
+                said = facilities.FacilityDetails(
                     "library",
                     name,
                     place.path,
@@ -81,7 +81,7 @@ class Lending:
                 facilities.add_facility(said=said, by=by, now=now)
             group = self._create_keeper_team(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
             facility = Facility.objects.get(name=name)
-            self.stations[code] = setup.open_station(facility=facility, group=group, by=by, now=now)
+            self.stations[code] = setup.open_lending_station(facility=facility, group=group, by=by, now=now)
 
     def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
@@ -96,7 +96,7 @@ class Lending:
         get_or_create_resident_login(person, now=now)
         return group
 
-    def build_book_lines(self) -> list[Line]:
+    def build_book_lines(self) -> list[NewCopy]:
         """Build shuffled catalogue lines for six hundred titles, with two copies of every tenth."""
         names, lines = Names(self.chance), []
         homes = [self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)]
@@ -107,24 +107,26 @@ class Lending:
                     names.pick_full_name(1960, woman=order % 2 == 0),
                     self.stage.today.year - self.chance.randint(1, 25),
                 )
-                facts = Facts(title, author=author, publisher="百果书社", year=year, call_number=f"{number}/{order}")
-                lines += [Line(facts, self.chance.choice(homes)) for _ in range(2 if order % 10 == 0 else 1)]
+                facts = ItemDetails(
+                    title, author=author, publisher="百果书社", year=year, call_number=f"{number}/{order}"
+                )
+                lines += [NewCopy(facts, self.chance.choice(homes)) for _ in range(2 if order % 10 == 0 else 1)]
         self.chance.shuffle(lines)
         return lines
 
-    def build_equipment_lines(self) -> Iterator[Line]:
+    def build_equipment_lines(self) -> Iterator[NewCopy]:
         """Yield catalogue lines for the tools, vehicles and rooms."""
         for code, kind, title, about, count in self.data["things"]:
-            yield from [Line(Facts(title, kind, about=about), self.stations[code])] * count
+            yield from [NewCopy(ItemDetails(title, kind, about=about), self.stations[code])] * count
         for room in Facility.objects.filter(name__in=self.data["rooms"]).order_by("pk"):
             about = f"能坐 {room.capacity} 人。用完请扫地、关灯。" if room.capacity else "露天的，下雨不能用。"
             station = self.stations[room.place_path.split("/")[1]]
-            yield Line(Facts(room.name, Kind.ROOM, about=about, facility=room), station)
+            yield NewCopy(ItemDetails(room.name, ItemKind.ROOM, about=about, facility=room), station)
 
     def seed_closed_loans(self, copies: list[Copy], now: datetime) -> None:
         """Bulk-create the year's closed loans, without the borrower where retention would have erased it."""
-        shares = [*[Kind.BOOK] * 6, Kind.TOOL, Kind.TOOL, Kind.VEHICLE, Kind.ROOM]
-        kinds = {kind: [one for one in copies if one.item.kind == kind] for kind in Kind}
+        shares = [*[ItemKind.BOOK] * 6, ItemKind.TOOL, ItemKind.TOOL, ItemKind.VEHICLE, ItemKind.ROOM]
+        kinds = {kind: [one for one in copies if one.item.kind == kind] for kind in ItemKind}
         rows, villages = [], ("ZW", "HT", "LJ", "CP")
         for turn in range(PAST):
             copy = self.chance.choice(kinds[shares[turn % len(shares)]])
@@ -147,7 +149,7 @@ class Lending:
         """Seed the current book loans, some overdue, plus one hold and one home delivery request."""
         holder = next((one for (code, _name), one in self.stage.cards.items() if code == "GH"), None)
         hers = Person.objects.get(uuid=holder.person) if holder else self.pick_adult("GH")
-        rows, usual, open_days = [], holding([], Kind.BOOK), OpenDays()
+        rows, usual, open_days = [], select_lending_terms([], ItemKind.BOOK), OpenDays()
         for turn, copy in enumerate(books[:OUT]):
             person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
             at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
@@ -157,41 +159,57 @@ class Lending:
         village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
         for copy, person, to_door in ((books[0], hers, False), (village, self.pick_adult("ZW"), True)):
             by = self.get_station_worker(copy.station)
-            waiting.ask(item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now)
+            waiting.request_book(item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now)
 
     def seed_reservations(self, now: datetime) -> None:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
         saturday = self.stage.today + (2 + (3 - self.stage.today.weekday()) % 7) * DAY
         choir = Group.objects.filter(kind="association", name__contains="合唱").order_by("pk").first()
         for title, code, wish, group, words, agreed in (
-            ("荷塘祠堂活动室", "GH", Wish(saturday, saturday, time(14), time(16), 20), choir, "合唱排练", True),
-            ("圆桌十张（带凳子）", "ZW", Wish(saturday + 7 * DAY, saturday + 8 * DAY), None, "儿子结婚", True),
-            ("电动三轮车", "ZW", Wish(saturday, saturday), None, "拉冬笋去集市", False),
-            ("电动三轮车", "XZ", Wish(saturday, saturday), None, "给老人搬一张床", False),
+            (
+                "荷塘祠堂活动室",
+                "GH",
+                RequestedPeriod(saturday, saturday, time(14), time(16), 20),
+                choir,
+                "合唱排练",
+                True,
+            ),
+            (
+                "圆桌十张（带凳子）",
+                "ZW",
+                RequestedPeriod(saturday + 7 * DAY, saturday + 8 * DAY),
+                None,
+                "儿子结婚",
+                True,
+            ),
+            ("电动三轮车", "ZW", RequestedPeriod(saturday, saturday), None, "拉冬笋去集市", False),
+            ("电动三轮车", "XZ", RequestedPeriod(saturday, saturday), None, "给老人搬一张床", False),
         ):
             item = Item.objects.get(title=title)
             how: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
-            rows = reserving.reserve(
+            rows = reserving.reserve_item(
                 item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **how
             )
             if agreed:
-                reserving.agree(loan=rows[0], **how)
+                reserving.approve_reservation(loan=rows[0], **how)
 
-    def seed_current_state(self, copies: list[Copy], new: list[Line], now: datetime) -> None:
+    def seed_current_state(self, copies: list[Copy], new: list[NewCopy], now: datetime) -> None:
         """Seed new books, loans, reservations, a book box and skill offers as of the demo's last morning."""
         gone = set(Person.objects.exclude(left_on=None).values_list("pk", flat=True))
         self.adults = {code: [one for one in some if one.pk not in gone] for code, some in self.adults.items()}
-        cataloguing.add_many(lines=new, by=SYSTEM, now=now - 3 * DAY)
+        cataloguing.add_copies(lines=new, by=SYSTEM, now=now - 3 * DAY)
         self.seed_closed_loans(copies, now)
         self.seed_open_loans([one for one in copies if one.item.is_book], now)
         self.seed_reservations(now)
         city, how = self.stations["ZT"], {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
-        box = boxes.new_box(station=city, target=self.stations["ZW"], fill=boxes.USUAL, **how)  # type: ignore[arg-type]
-        boxes.move(box=box, station=city, **how)  # type: ignore[arg-type]
+        box = boxes.create_book_box(station=city, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **how)  # type: ignore[arg-type]
+        boxes.send_or_receive_box(box=box, station=city, **how)  # type: ignore[arg-type]
         for code, service, words in self.data["skills"]:
             person = self.pick_adult(code)
             called = f"老{person.name[0]}"
-            offering.offer(person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now)
+            offering.publish_skill(
+                person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now
+            )
         self.stage.done += OUT + len(self.data["skills"]) + 10
 
 
@@ -203,6 +221,6 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
     yield (now := start_of_day(day_of(stage.today, OPENED)) + timedelta(hours=9))
     town.open_stations(now)
     books = town.build_book_lines()
-    _items, copies = cataloguing.add_many(lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now)
+    _items, copies = cataloguing.add_copies(lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now)
     yield (now := start_of_day(stage.today) + timedelta(hours=7))
     town.seed_current_state(copies, books[:NEW], now)

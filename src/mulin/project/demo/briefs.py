@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.apps.reports.actions import brief
-from mulin.apps.reports.actions.brief import Asking
+from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
 from mulin.core.records.days import start_of_day, to_local_date
@@ -15,13 +15,13 @@ from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
 
 MOST = 8
-LIGHTS = Asking(
+LIGHTS = BriefText(
     "老旧小区的公共设施，请列入明年的改造",
     "区住房和建设局",
     "楼道灯、门禁、长椅、扶手，同一类事一年里说了又说，修一次坏一次。请把几个没有维修资金的老小区列入明年的改造，"
     "先办天黑以后最不安全的几处。",
 )
-STREETS = Asking(
+STREETS = BriefText(
     "停车和过街，请区里统一排一排",
     "区交通运输局",
     "车没处停，老人孩子过不了街，几个社区都有人说，社区和物业自己排不下来。"
@@ -35,15 +35,15 @@ def _at(stage: Stage, day: int, minutes: int) -> datetime:
     return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
 
 
-def _published(stage: Stage, asking: Asking, by: Viewer, now: datetime) -> str:
+def _published(stage: Stage, asking: BriefText, by: Viewer, now: datetime) -> str:
     """Publish a brief citing a category's most reported matters; return its number, or "" if none exist."""
     chosen = Matter.objects.filter(category=ABOUT[asking]).order_by("-voice_count", "thread__number")
     matters = list(chosen.values_list("thread__number", flat=True)[:MOST])
     if not matters:
         return ""
-    number = brief.make(asking=asking, place=stage.ground.street, by=by, now=now).thread.number
-    brief.choose(number=number, matters=matters, by=by)
-    brief.publish(number=number, by=by, now=now)
+    number = brief.create_brief(asking=asking, place=stage.ground.street, by=by, now=now).thread.number
+    brief.add_matters_to_brief(number=number, matters=matters, by=by)
+    brief.publish_brief(number=number, by=by, now=now)
     stage.done += 3
     return number
 
@@ -57,7 +57,7 @@ def live(stage: Stage) -> Iterator[datetime]:
     if number:
         now = _at(stage, 318, 640)
         yield now
-        brief.answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
+        brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.done += 1
     now = _at(stage, 355, 630)
     yield now

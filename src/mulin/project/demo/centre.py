@@ -58,7 +58,7 @@ def _talk(stage: Stage) -> Iterator[datetime]:
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
-    room.note(number=talk.number, words=SAID, item=1, seat=seats[0], by=talk.by, now=now)
+    room.record_remark(number=talk.number, words=SAID, item=1, seat=seats[0], by=talk.by, now=now)
     for seat, (side, gist) in zip(seats[1:], TALKED, strict=False):
         yield (now := now + timedelta(minutes=5))
         talk.record_speech(seat, side, gist, now)
@@ -101,29 +101,29 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
     council.open_meeting_session(now)
     yield (now := now + timedelta(minutes=10))
     with council.batch_writes(now):
-        motion = room.move(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-        room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        motion = room.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
+        room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=6))
         council.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=8))
     with council.batch_writes(now):
         room.close_debate(number=number, motion=motion, by=by, now=now)
-        room.count(number=number, motion=motion, counts=[ChannelCount("hand", 19, 1, 1)], by=by, now=now)
+        room.record_vote_count(number=number, motion=motion, counts=[ChannelCount("hand", 19, 1, 1)], by=by, now=now)
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
     stage.done += 2 * len(leaders) + 5
     yield (now := start_of_day(day_of(stage.today, POSTED)) + timedelta(hours=10))
-    resolved = room.resolve(number=number, motion=motion, by=by, now=now)
+    resolved = room.create_resolution(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number
     due = day_of(stage.today, IN_FORCE + DAYS)
-    room.set_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=WHAT, due=due, by=by, now=now)
-    room.post(number=resolution, where=WALL, by=by, now=now)
+    room.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=WHAT, due=due, by=by, now=now)
+    room.post_resolution(number=resolution, where=WALL, by=by, now=now)
     council.post_drafted_minutes(now)
     yield (now := start_of_day(day_of(stage.today, IN_FORCE)) + timedelta(hours=10))
-    room.put_in_force(number=resolution, by=by, now=now)
+    room.put_resolution_in_force(number=resolution, by=by, now=now)
     yield (now := start_of_day(day_of(stage.today, APPROVED)) + timedelta(hours=15))
     duty = resolved.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
-    room.finish_duty(number=resolution, duty=duty, text=text, by=by, now=now)
+    room.record_duty_done(number=resolution, duty=duty, text=text, by=by, now=now)
     stage.done += 5

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.nearby.actions import coming, errands, facilities, marks, reports, siting
-from mulin.apps.nearby.actions.facilities import Facts
-from mulin.apps.nearby.rules.rooms import FIRST, MAY, ROOMS, WANTED, Centre
-from mulin.apps.nearby.rules.siting import Question
+from mulin.apps.nearby.actions.facilities import FacilityDetails
+from mulin.apps.nearby.rules.rooms import FIRST, MAY, ROOMS, WANTED, RoomPlanQuestion
+from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
 from mulin.core.records.days import start_of_day, to_local_date
@@ -71,7 +71,7 @@ class Year:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
         for name, spot in north_gates(self.town.get_community_layout(code)):
             gate = partial(
-                marks.mark,
+                marks.add_map_correction,
                 kind="gate",
                 points=[(lon_e7(spot), lat_e7(spot))],
                 place_path=path,
@@ -97,9 +97,11 @@ class Year:
     def _seed_canteen_siting(self, now: datetime) -> None:
         """Request, compute and publish a siting study for one more canteen for residents over sixty."""
         office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
-        number = siting.ask(asked=Question("canteen", who="old"), place=street, by=office, now=now).thread.number
-        siting.work_out(number=number, now=now)
-        siting.show(number=number, by=office, now=now)
+        number = siting.request_siting_study(
+            asked=SitingQuestion("canteen", who="old"), place=street, by=office, now=now
+        ).thread.number
+        siting.compute_study(number=number, now=now)
+        siting.publish_study(number=number, by=office, now=now)
 
     def _seed_centre_rooms(self, now: datetime) -> None:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
@@ -108,14 +110,16 @@ class Year:
             (code, FIRST if code in MOST else WANTED if number % 2 else MAY) for number, code in enumerate(ROOMS)
         )
         spot = inside_of(self.town.get_community_layout(ESTATE).outline, 50, 50)
-        asked = Centre(5000, (lon_e7(spot), lat_e7(spot)), wishes, people=9600, source="香樟家园恳谈会上举手数的")
-        number = siting.ask_rooms(asked=asked, place=estate, by=office, now=now).thread.number
-        siting.work_out(number=number, now=now)
-        siting.show(number=number, by=office, now=now)
+        asked = RoomPlanQuestion(
+            5000, (lon_e7(spot), lat_e7(spot)), wishes, people=9600, source="香樟家园恳谈会上举手数的"
+        )
+        number = siting.request_room_plan(asked=asked, place=estate, by=office, now=now).thread.number
+        siting.compute_study(number=number, now=now)
+        siting.publish_study(number=number, by=office, now=now)
 
     def _open_facility(self, raw: dict[str, Any], now: datetime) -> None:
         spot = inside_of(self.town.get_community_layout(raw["community"]).outline, *raw["at"])
-        facts = Facts(
+        facts = FacilityDetails(
             need=raw["need"],
             name=raw["name"],
             place_path=self.stage.ground.communities[raw["community"]].path,
@@ -136,14 +140,18 @@ class Year:
 
     def _report_facility_problem(self, raw: dict[str, Any], now: datetime) -> None:
         words = raw.get("words", "")
-        reports.report(facility=self._get_facility(raw), what=raw["what"], words=words, by=ANONYMOUS, now=now)
+        reports.report_facility_error(
+            facility=self._get_facility(raw), what=raw["what"], words=words, by=ANONYMOUS, now=now
+        )
 
     def _check_reported_problem(self, raw: dict[str, Any], now: datetime) -> None:
-        reports.looked(facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now)
+        reports.record_facility_check(
+            facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now
+        )
 
 
 def _offer(raw: dict[str, Any], now: datetime, **where: Any) -> None:
-    coming.offer(source="打电话问过", now=now, **where, **raw)
+    coming.add_home_service(source="打电话问过", now=now, **where, **raw)
 
 
 def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.diary.actions import entries as diary
-from mulin.apps.diary.actions.entries import Note, Settled
+from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.models import DiaryEntry, Way
-from mulin.apps.diary.queries.entries import living_at
+from mulin.apps.diary.queries.entries import list_residents_at_entry
 from mulin.apps.voice.actions import answering, intake, matters
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -77,7 +77,7 @@ class Diary:
     def _write_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
         day = now.date()
         due = day + timedelta(days=raw["due"]) if "due" in raw else None
-        note = Note(
+        note = DiaryInput(
             uuid=uuid.uuid5(uuid.NAMESPACE_OID, f"diary {self.community} {index}"),
             text=raw["words"],
             community=self.stage.ground.communities[self.community],
@@ -85,9 +85,9 @@ class Diary:
             heard_at=now,
             written_at=now,
             follow_on=day + timedelta(days=raw["look"]) if "look" in raw else None,
-            settled=Settled(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None,
+            settled=Resolution(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None,
         )
-        entry = diary.write(note=note, by=self.worker, now=now)
+        entry = diary.save_diary_entry(note=note, by=self.worker, now=now)
         person = self._tag_oldest_resident(entry, now) if raw.get("tag") else None
         if "done" in raw:
             thing = entry.things.get(way=Way.WATCHED).uuid
@@ -103,16 +103,16 @@ class Diary:
         self._schedule_action(self._get_entry_datetime(raw, days), act)
 
     def _mark_follow_up_done(self, entry: DiaryEntry, thing: uuid.UUID | None, now: datetime) -> None:
-        diary.done(uuid=entry.uuid, thing=thing, by=self.worker, now=now)
+        diary.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=self.worker, now=now)
 
     def _append_to_entry(self, entry: DiaryEntry, text: str, now: datetime) -> None:
-        diary.add(uuid=entry.uuid, text=text, by=self.worker, now=now)
+        diary.append_to_diary_entry(uuid=entry.uuid, text=text, by=self.worker, now=now)
 
     def _tag_oldest_resident(self, entry: DiaryEntry, now: datetime) -> Person | None:
         """Tag the oldest resident of the entry's door and return that person, if any."""
-        people = living_at(entry, self.worker)[1][:1]
+        people = list_residents_at_entry(entry, self.worker)[1][:1]
         if people:
-            diary.tag(uuid=entry.uuid, people=[str(people[0].uuid)], household="", by=self.worker, now=now)
+            diary.tag_diary_entry(uuid=entry.uuid, people=[str(people[0].uuid)], household="", by=self.worker, now=now)
             self.stage.done += 1
         return people[0] if people else None
 
@@ -120,7 +120,7 @@ class Diary:
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
     ) -> None:
         """Create a voice from a diary entry, and schedule its answer or its matter for the next day."""
-        slip = diary.draw(
+        slip = diary.create_voice_from_entry(
             uuid=entry.uuid,
             words=raw["voice"],
             place=entry.place,
@@ -133,7 +133,9 @@ class Diary:
         self.stage.done += 1
         if "answer" in raw:
             self._schedule_follow_up(
-                raw, 1, lambda then: intake.answer(number=number, text=raw["answer"], by=self.worker, now=then)
+                raw,
+                1,
+                lambda then: intake.answer_voice_directly(number=number, text=raw["answer"], by=self.worker, now=then),
             )
         elif "title" in raw:
             self._schedule_follow_up(raw, 1, lambda then: self._open_property_matter(raw, number, then))
@@ -154,6 +156,6 @@ class Diary:
         by = self.stage.cast.get_unit_responder(company, 0)
 
         def accept(then: datetime) -> None:
-            answering.accept(number=number, by=by, now=then, text="收到，先派人去看。")
+            answering.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")
 
         self._schedule_action(now + timedelta(minutes=50), accept)

@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 from mulin import canon
 from mulin.apps.surveys.actions import running, sampling, yearly
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer
-from mulin.apps.surveys.rules.questions import ages
+from mulin.apps.surveys.rules.questions import list_age_groups
 from mulin.apps.surveys.rules.yearly import OUTCOMES
 from mulin.core import measuring
 from mulin.core.people.models import Household
@@ -60,7 +60,7 @@ def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
                 door=door,
                 place_path=get_community_path(path),
                 stratum=stratum,
-                age=chance.choices(ages(18, 120), (22, 38, 26, 14))[0],
+                age=chance.choices(list_age_groups(18, 120), (22, 38, 26, 14))[0],
                 adults=chance.choice((1, 2, 2, 2, 3)),
                 values=canon.dumps(values | {"q5": [1 if new else 2], "q6": [1 if landless else 3]}),
                 proxy=door == Door.PHONE,
@@ -79,16 +79,18 @@ def asked(stage: Stage) -> Iterator[datetime]:
         yield (now := start_of_day(day_of(stage.today, day)) + timedelta(hours=9))
         if (households := Household.objects.count()) < FEWEST:
             return
-        survey = yearly.begin(by=by, now=now)
+        survey = yearly.prepare_yearly_survey(by=by, now=now)
         number = survey.thread.number
-        sampling.announce(number=number, seed="年年问一声", total=households * 2 // 5, fixed=False, by=by, now=now)
+        sampling.announce_sampling_method(
+            number=number, seed="年年问一声", total=households * 2 // 5, fixed=False, by=by, now=now
+        )
         yield (now := now + timedelta(days=1))
-        sampling.draw(number=number, by=by, now=now)
+        sampling.draw_survey_sample(number=number, by=by, now=now)
         running.open_survey(number=number, by=by, now=now)
         yield (end := now + timedelta(days=22))
         _answers(stage, survey, turn, now)
-        running.close(number=number, by=by, now=end)
-        running.publish(number=number, by=by, now=end)
+        running.close_survey(number=number, by=by, now=end)
+        running.publish_survey_results(number=number, by=by, now=end)
         stage.done += 7
 
 

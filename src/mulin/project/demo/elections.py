@@ -10,7 +10,7 @@ from typing import Any
 from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
 from mulin.apps.election.models import Election, Seat
 from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import of
+from mulin.apps.election.queries.file import load_election_file
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people.models import Person
@@ -69,15 +69,15 @@ def _nominate(
         proposed: dict[str, Any] = (
             {"proposer": "voters", "proposers": 10 + order} if order > 1 else {"proposer": "party"}
         )
-        candidates.nominate(who=person, posts=[post], woman=woman, checker="选举委员会", **proposed, **how)
+        candidates.nominate_candidate(who=person, posts=[post], woman=woman, checker="选举委员会", **proposed, **how)
         pledges = [(pledge, to_local_date(row.starts_at) + timedelta(days=days) if days else None)] if pledge else []
-        candidates.describe(order=order, woman=woman, speech=speech, pledges=pledges, **how)
+        candidates.update_candidate_profile(order=order, woman=woman, speech=speech, pledges=pledges, **how)
     stage.done += 2 * len(runners)
 
 
 def _ballots(row: Election, many: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
-    chance, ballot, made = random.Random("ballots"), of(row).state.votes[-1].ballot, []  # noqa: S311
+    chance, ballot, made = random.Random("ballots"), load_election_file(row).state.votes[-1].ballot, []  # noqa: S311
     for _ in range(many - 2):
         marks = ""
         for post in ballot.posts:
@@ -91,10 +91,12 @@ def _ballots(row: Election, many: int) -> list[tally.Reading]:
 def _count(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
     """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
     heard = dict(enumerate(papers, 1))
-    counting.type_sheets(seat=seats["first"], readings=heard, now=now)
-    counting.type_sheets(seat=seats["second"], readings=heard | {3: tally.Reading("?" + papers[2].marks[1:])}, now=now)
-    counting.decide(seat=seats["scrutineer"], number=3, reading=papers[2], now=now)
-    counting.close_table(seat=seats["scrutineer"], now=now)
+    counting.record_typed_ballots(seat=seats["first"], readings=heard, now=now)
+    counting.record_typed_ballots(
+        seat=seats["second"], readings=heard | {3: tally.Reading("?" + papers[2].marks[1:])}, now=now
+    )
+    counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=papers[2], now=now)
+    counting.close_counting_table(seat=seats["scrutineer"], now=now)
 
 
 def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, Any]) -> Iterator[datetime]:
@@ -102,12 +104,14 @@ def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, An
     keepers = [one.name for one in crew]
     yield (now := row.starts_at - timedelta(minutes=30))
     for box in (1, 2, 3, 4):
-        boxes.hand_box(box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **how)
+        boxes.record_box_custody(
+            box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **how
+        )
     yield (now := row.starts_at + timedelta(hours=7))
-    boxes.hand_box(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
-    file = of(row)
-    stations = register.Stations(file)
-    served = [stations.find_voter_box(one.holder or one) for one in register.by_door(file)]
+    boxes.record_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
+    file = load_election_file(row)
+    stations = register.StationAssigner(file)
+    served = [stations.find_voter_box(one.holder or one) for one in register.list_voters_by_door(file)]
     returned = 0
     for order, station in file.boxes.items():
         voting = served.count(station)
@@ -118,19 +122,19 @@ def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, An
             "left": voting - issued + (SPARE - 1) * first,
             "returned": issued - first,
         }
-        boxes.open_box(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
+        boxes.record_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
         returned += figures["returned"]
-    boxes.begin_count(mixed=True, now=now, **how)
+    boxes.begin_ballot_count(mixed=True, now=now, **how)
     for four in (crew[:4], crew[4:8]):
         seats: dict[str, Any] = dict(zip(Seat.Role.values, four, strict=True))
-        counting.seat_table(declared=True, now=now, **seats, **how)
+        counting.create_counting_table(declared=True, now=now, **seats, **how)
     yield (now := now + timedelta(hours=1))
     papers = _ballots(row, returned)
     for table in row.tables.all():
         _count({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
-    results.announce(now=now, **how)
-    if not of(row).state.open_seats:
-        results.begin_offices(where="村务公开栏", now=now, **how)
+    results.announce_vote_result(now=now, **how)
+    if not load_election_file(row).state.open_seats:
+        results.install_elected_officers(where="村务公开栏", now=now, **how)
     stage.done += 22
 
 
@@ -158,34 +162,34 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
 
     def hang(*kinds: str) -> None:
         for kind in kinds:
-            opening.hang(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
+            opening.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
 
     hang("day")
     yield (now := now + timedelta(days=10))
     forgotten, everybody = people[-1], list(list_adult_residents(place.path, stage.today).order_by("pk"))
-    voters.enrol(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
+    voters.register_voters(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
     hang("list")
     yield (now := now + timedelta(days=2))
-    voters.object_to_list(person=forgotten, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **how)
-    voters.rule_on(order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how)
-    voters.enrol(people=[forgotten], ground="away", now=now, **how)
+    voters.object_to_voter_list(person=forgotten, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **how)
+    voters.rule_on_list_objection(order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how)
+    voters.register_voters(people=[forgotten], ground="away", now=now, **how)
     hang("rulings", "list")
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
         _nominate(stage, row, people, IN_THE_VILLAGE, {**how, "now": now})
-    parts = [one for one, _title in register.parts(of(row))]
+    parts = [one for one, _title in register.list_community_subplaces(load_election_file(row))]
     for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
-        boxes.add_box(name=name, mobile=False, places=served, now=now, **how)
-    boxes.add_box(name="流动票箱", mobile=True, now=now, **how)
+        boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
+    boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **how)
     line = dict(row.voters.values_list("person", "uuid"))
     for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):
-        voters.give_proxy(
+        voters.record_proxy(
             voter=line[people[giver].pk], holder=line[people[holder].pk], on=to_local_date(now), now=now, **how
         )
     for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
-        voters.bring_box(voter=oldest.uuid, box=4, now=now, **how)
+        voters.assign_mobile_box(voter=oldest.uuid, box=4, now=now, **how)
     hang("candidates", "proxies", "voting")
-    boxes.print_ballots(printed=len(line) + SPARE, now=now, **how)
+    boxes.record_ballots_printed(printed=len(line) + SPARE, now=now, **how)
     stage.done += 24
     yield from _vote(stage, row, people[:12], how)
 
@@ -214,7 +218,7 @@ def today(stage: Stage, now: datetime) -> None:
     with write_to_register(by=by, now=now):
         _nominate(stage, row, people, IN_THE_HALL, how)
         for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
-            opening.hang(kind=kind, on=stage.today - timedelta(days=days), where=WALL, **how)
+            opening.post_election_notices(kind=kind, on=stage.today - timedelta(days=days), where=WALL, **how)
     if row.meeting:
         how["number"] = row.meeting.thread.number
         meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=WALL, **how)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.apps.press.actions import identity, signs
-from mulin.apps.press.queries.signs import Spot
+from mulin.apps.press.queries.signs import SignPosition
 from mulin.core.records.days import start_of_day
 from mulin.project.demo.layout import inside_of, lat_e7, lon_e7
 from mulin.project.demo.schedule import day_of
@@ -46,7 +46,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
         yield now
         plan, (hue, motif) = town.get_community_layout(code).plan, FACES[code]
         secretary, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
-        identity.choose(
+        identity.choose_logo(
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
         )  # fmt: skip
         stage.done += 1
@@ -58,7 +58,9 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
         name, where = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
         corner = inside_of(area.outline, *where)
         for kind in ("post", "map") if code == "GH" else ("post",):
-            spot = Spot(lon_e7(corner), lat_e7(corner), 90)
-            planned = signs.plan(place=place, kind=kind, name=name, spot=spot, needs=POINTED, by=by, now=now)
-            signs.put_up(sign=planned, by=by, now=now)
+            spot = SignPosition(lon_e7(corner), lat_e7(corner), 90)
+            planned = signs.plan_street_sign(
+                place=place, kind=kind, name=name, spot=spot, needs=POINTED, by=by, now=now
+            )
+            signs.record_sign_installed(sign=planned, by=by, now=now)
             stage.done += 2

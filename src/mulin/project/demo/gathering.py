@@ -11,7 +11,7 @@ from uuid import UUID
 
 from mulin.apps.deliberation import actions as room
 from mulin.apps.deliberation.queries import minutes
-from mulin.apps.deliberation.queries.meeting import record
+from mulin.apps.deliberation.queries.meeting import load_meeting_record
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
@@ -160,7 +160,7 @@ class Gathering:
     ) -> None:
         """Record the gist of one attendee's speech on an agenda item."""
         seconds = min(118, 30 + 2 * len(gist))
-        room.speak(
+        room.record_speech(
             number=self.number, item=item, seat=seat, side=side, seconds=seconds, gist=gist, by=self.by, now=now, at=at
         )
         self._count_actions()
@@ -177,7 +177,7 @@ class Gathering:
     def post_drafted_minutes(self, now: datetime, signed: Sequence[UUID] = ()) -> None:
         """Post minutes drafted from the meeting's record, and confirm them at once if `signed` has seats."""
         with self.batch_writes(now) as held:
-            text = minutes.draft(record(held.meeting, held.lines), now=now)
+            text = minutes.draft_minutes(load_meeting_record(held.meeting, held.lines), now=now)
             meetings.post_minutes(number=self.number, text=text, by=self.by, now=now)
             if signed:
                 self.sign_minutes(signed, now)

@@ -49,7 +49,7 @@ def arrange(stage: Stage, now: datetime) -> None:
         people = list({one.place_id: one for one in grown}.values())[:count]
         for person in people:
             add_group_member(group=delegates, person=person, on=since, **how)
-        mandates.grant(
+        mandates.record_mandate(
             place=place,
             subjects=["report"],
             record="会议记录本第 12 页",
@@ -58,9 +58,11 @@ def arrange(stage: Stage, now: datetime) -> None:
             **how,
         )
         if len(people) == count:  # a demo with few residents has too few for the rest
-            demand = demands.start(place=place, body="assembly", topic=TOPICS[code], person=people[0], **how)
-            demands.sign(number=demand.thread.number, people=people[: count // 4], **how)
-            case = mediation.open_case(
+            demand = demands.start_meeting_demand(
+                place=place, body="assembly", topic=TOPICS[code], person=people[0], **how
+            )
+            demands.sign_meeting_demand(number=demand.thread.number, people=people[: count // 4], **how)
+            case = mediation.open_mediation_case(
                 place=place,
                 first=people[-1],
                 second=people[-2],
@@ -68,4 +70,4 @@ def arrange(stage: Stage, now: datetime) -> None:
                 mediator=how["by"].name,
                 **how,
             )
-            mediation.answer(number=case.thread.number, party=1, answer="private", **how)
+            mediation.record_party_consent(number=case.thread.number, party=1, answer="private", **how)

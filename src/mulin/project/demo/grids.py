@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from django.urls import reverse
 
-from mulin.apps.care.actions.rounds import note_stops, start_rounds
+from mulin.apps.care.actions.rounds import create_visiting_rounds, record_stop_outcomes
 from mulin.core.access.actions.grids import create_grid
 from mulin.core.access.actions.saved_views import create_saved_view
 from mulin.core.people.facts import Condition, Selection
@@ -57,6 +57,10 @@ def add_grids_and_lists(stage: Stage, now: datetime) -> None:
             )
     if people := list(Selection((VERY_OLD, _within(grids[0]))).run(worker, yesterday).people):
         due = stage.today + timedelta(days=6)
-        (made,) = start_rounds(kind="visit", title="高龄老人探访", people=people, due_on=due, by=worker, now=yesterday)
+        (made,) = create_visiting_rounds(
+            kind="visit", title="高龄老人探访", people=people, due_on=due, by=worker, now=yesterday
+        )
         stops = list(made.stops.select_related("round").order_by("pk"))
-        note_stops(stops=stops[: len(stops) // 2], outcome="reached", by=worker, now=yesterday + timedelta(hours=3))
+        record_stop_outcomes(
+            stops=stops[: len(stops) // 2], outcome="reached", by=worker, now=yesterday + timedelta(hours=3)
+        )

@@ -14,7 +14,7 @@ from functools import partial
 from django.db.models import Q
 
 from mulin.apps.care.actions import faces, leaving, near, needing, notices, pairing
-from mulin.apps.care.actions.needing import Needed, Offer
+from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Contact, Helper, Pair, Run
 from mulin.apps.care.queries import near as near_queries
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS
@@ -87,8 +87,8 @@ def last_may(today: date) -> int:
 def answers(desk: Rounds, pairs: Sequence[Pair], now: datetime) -> None:
     """Record both sides' agreement to proposed pairs, and that each was told who the other is."""
     willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
-    pairing.answer_many(willing=willing, by=desk.worker, now=now)
-    personal.mark_told_by_worker([notices.about(pair) for pair in pairs], by=desk.worker, now=now)
+    pairing.record_pair_agreements(willing=willing, by=desk.worker, now=now)
+    personal.mark_told_by_worker([notices.build_notice_reference(pair) for pair in pairs], by=desk.worker, now=now)
     desk.stage.done += 2
 
 
@@ -129,7 +129,7 @@ class Helping(Rounds):
         names = WORKERS[self.community]
         for role, name in ((Contact.Role.WORKER, names[0]), (Contact.Role.GRID, names[-1])):
             hours = "周一到周五 8:30-17:00"
-            near.name_contact(
+            near.appoint_contact(
                 place=place,
                 role=role,
                 name=name,
@@ -147,11 +147,13 @@ class Helping(Rounds):
         person = next((row for row in self.free if self._compute_age(row) > RETIRED), None)
         if person is None:  # a small town, where everybody old has a helper
             return
-        contact = near_queries.nearest(person.place_path)[person.pk % 2]
-        asked = near.ask(contact=contact, person=person, by=self.worker, now=now)
+        contact = near_queries.list_nearest_contacts(person.place_path)[person.pk % 2]
+        asked = near.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
         wait = timedelta(days=3) if self.community in SLOW else timedelta(hours=5)
         self.stage.done += 2
-        self.schedule_at(now + wait, lambda then: near.answered(asked=asked, by=self.worker, now=then))
+        self.schedule_at(
+            now + wait, lambda then: near.mark_contact_request_answered(asked=asked, by=self.worker, now=then)
+        )
 
     def _compute_age(self, person: Person) -> int:
         return self.stage.today.year - (person.birth_year or self.stage.today.year)
@@ -185,21 +187,21 @@ class Helping(Rounds):
     def _enrol_participants(self, kinds: Sequence[str], now: datetime) -> None:
         """Enrol the helpers, assess the people in need, and schedule a pairing run."""
         today = to_local_date(now)
-        offers: list[tuple[Person, Offer]] = []
-        needed: list[tuple[Person, Needed]] = []
+        offers: list[tuple[Person, HelperOffer]] = []
+        needed: list[tuple[Person, AssessmentInput]] = []
         for kind in kinds:
             helpers, homes = self._choose_helpers_and_recipients(kind)
             offers += [(person, self._build_helper_offer(kind, today)) for person in helpers]
             needed += [(person, self._build_needs_assessment(person, today)) for person in homes]
-        rows = needing.enlist_many(listed=offers, by=self.worker, now=now)
+        rows = needing.enlist_helpers(listed=offers, by=self.worker, now=now)
         if "volunteer" not in kinds:
             self._create_party_branch(rows, now)
-        needing.assess_many(listed=needed, wording=WORDING, by=self.worker, now=now)
+        needing.record_assessments(listed=needed, wording=WORDING, by=self.worker, now=now)
         self.stage.done += 2
         self.schedule_at(now + timedelta(hours=1), self._propose_pairs)
 
-    def _build_helper_offer(self, kind: str, today: date) -> Offer:
-        return Offer(
+    def _build_helper_offer(self, kind: str, today: date) -> HelperOffer:
+        return HelperOffer(
             kind,
             today + timedelta(days=366),
             skills=self.chance.sample(list(NEEDS), 4),
@@ -226,13 +228,13 @@ class Helping(Rounds):
 
     def _propose_pairs(self, now: datetime) -> None:
         """Propose the best pairs among everybody enrolled, and schedule the review."""
-        self._schedule_run_review(pairing.propose(path=self.path, by=self.worker, now=now), now)
+        self._schedule_run_review(pairing.create_pairing_run(path=self.path, by=self.worker, now=now), now)
 
-    def _build_needs_assessment(self, person: Person, today: date) -> Needed:
+    def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
         chance, old = self.chance, self._compute_age(person) >= RETIRED
         usual = ["company", "errands", "clinic", "phone", "cleaning", "washing"] if old else ["lessons", "papers"]
-        return Needed(
+        return AssessmentInput(
             needs=chance.sample(usual, 2),
             risk=chance.choice([2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]),
             every=30,
@@ -247,7 +249,7 @@ class Helping(Rounds):
 
     def _adopt_pairing_run(self, run: Run, now: datetime) -> None:
         """Adopt a pairing run, and schedule the answers of all or the first batch of pairs three days later."""
-        made = pairing.adopt(run=run, by=self.colleague, now=now)
+        made = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
         all_at_once = self.community == FIRST[0] or to_local_date(now) < day_of(self.stage.today, JOINED)
         stack = len(made) if all_at_once else -(-len(made) // URGENT)
@@ -267,7 +269,9 @@ class Helping(Rounds):
         pairs = run.pairs.filter(OF_THE_PARTY, helper__photo=None).select_related("person", "helper__person")
         for number, pair in enumerate(pairs.order_by("pk")):
             if number < FACES or cards & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
-                faces.show(row=pair.helper, photo=face(pair.helper.person.name), agreed=True, by=self.worker, now=now)
+                faces.set_portrait(
+                    row=pair.helper, photo=face(pair.helper.person.name), agreed=True, by=self.worker, now=now
+                )
                 self.stage.done += 1
 
     def _seed_helper_leaving(self, now: datetime) -> None:
@@ -275,7 +279,7 @@ class Helping(Rounds):
         own = {viewer.person for viewer in self.stage.cards.values()}
         busy = Helper.objects.filter(pairs__state=Pair.State.ACTIVE, person__place_path__startswith=self.path)
         helper = next(row for row in busy.select_related("person").order_by("pk") if str(row.person.uuid) not in own)
-        run = leaving.leave(helper=helper, by=self.worker, now=now)
+        run = leaving.retire_helper(helper=helper, by=self.worker, now=now)
         self.stage.done += 1
         self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)
         if run is not None:

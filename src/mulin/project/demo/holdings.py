@@ -84,16 +84,16 @@ def _lease(stage: Stage, code: str, order: int, line: tuple[Any, ...], short: st
     _name, _kind, metres, price, tenant = line
     due = stage.today - timedelta(days=LATE.get((code, order), 20 + (order * 37 + ord(code[0])) % 100))
     starts_on, yearly = rent.add_months(due, -24), (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
-    ends_on = rent.last_day(starts_on, 5)
+    ends_on = rent.compute_term_end(starts_on, 5)
     if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
         starts_on = rent.add_months(stage.today - timedelta(days=29), -240)
-        ends_on, yearly = rent.last_day(starts_on, 20), 30_000_00
+        ends_on, yearly = rent.compute_term_end(starts_on, 20), 30_000_00
     elif (code, order) == ("HT", 3):
         starts_on = rent.add_months(due, -96)
-        ends_on, yearly = rent.last_day(starts_on, 18), yearly // 200_00 * 90_00
+        ends_on, yearly = rent.compute_term_end(starts_on, 18), yearly // 200_00 * 90_00
     elif (code, order) == ("ZW", 1):
         starts_on = rent.add_months(stage.today + timedelta(days=60), -36)
-        ends_on = rent.last_day(starts_on, 3)
+        ends_on = rent.compute_term_end(starts_on, 3)
     return Contract(
         ground=Contract.Ground.BEFORE if price else Contract.Ground.HOUSEHOLDS,
         tenant=tenant.format(short),
@@ -125,11 +125,11 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
         )
         for order, (name, kind, metres, _price, tenant) in enumerate(lines)
     ]
-    assets.list_assets(books=books, rows=rows, **how)
+    assets.save_assets(books=books, rows=rows, **how)
     let = [(_lease(stage, code, n, line, home.name[:2]), [rows[n]]) for n, line in enumerate(lines) if line[4]]
-    contracts.write(books=books, contracts=let, **how)
+    contracts.create_contracts(books=books, contracts=let, **how)
     opening = money.MoneyLineInput(OPENING, 286_400_00 if village else 41_250_00, to_local_date(now), incoming=True)
-    bookkeeping.record(books=books, sums=[opening], **how)
+    bookkeeping.record_income_and_spending(books=books, sums=[opening], **how)
     if village:
         appoint_to_office(
             group=books.group, title="理事长", holder_name=how["by"].name, starts_on=to_local_date(now), **how
@@ -152,7 +152,7 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
         ]
         stakes.sort(key=lambda one: -one.shares)  # so that an adult is each household's payee
         stakes.append(Stake(name="集体股", kind=Stake.Kind.COLLECTIVE, shares=20_000, starts_on=since, why="章程"))
-        members.admit(books=books, rows=stakes, **how)
+        members.admit_members(books=books, rows=stakes, **how)
     return books
 
 
@@ -161,10 +161,12 @@ def _collect(stage: Stage, code: str, books: Books, now: datetime) -> None:
     late = [VILLAGE[order][0] for home, order in LATE if home == code]
     rows = books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=late).order_by("pk")
     came = [
-        (row, due.day, due.fen, due.day, "", None) for row in rows for due in [next(rent.dues(row.terms, row.next_due))]
+        (row, due.day, due.fen, due.day, "", None)
+        for row in rows
+        for due in [next(rent.list_instalments(row.terms, row.next_due))]
     ]
     if came:
-        contracts.pay_all(books=books, payments=came, **_acting(stage, code, now))
+        contracts.record_rent_payments(books=books, payments=came, **_acting(stage, code, now))
 
 
 def keep(stage: Stage, code: str) -> Play:
@@ -177,22 +179,24 @@ def keep(stage: Stage, code: str) -> Play:
         money.MoneyLineInput(kind, fen, to_local_date(now), KINDS[kind].incoming, what, receipt=None if n else _photo())
         for n, (kind, fen, what) in enumerate(SPENT)
     ]
-    bookkeeping.record(books=books, sums=spent, **_acting(stage, code, now))
-    yesterday, (first, last) = stage.today - rent.DAY, rent.period(to_local_date(_at(stage, OPENED)), 3)
+    bookkeeping.record_income_and_spending(books=books, sums=spent, **_acting(stage, code, now))
+    yesterday, (first, last) = stage.today - rent.DAY, rent.get_accounting_period(to_local_date(_at(stage, OPENED)), 3)
     while first <= yesterday:
         ago = min(max((stage.today - last).days - 3, 1), OPENED - 13)
         yield (now := _at(stage, ago, 15))
         how, where = _acting(stage, code, now), WALL if books.has_members else "小区大门口"
         with write_to_register(**how):
             _collect(stage, code, books, now)
-            row = statements.of_account(books=books, first=first, last=min(last, yesterday), **how)
-            statements.post(statement=row, on=to_local_date(now), where=where, photo=_photo(), **how)
-        first, last = rent.period(last + rent.DAY, 3)
+            row = statements.create_account_statement(books=books, first=first, last=min(last, yesterday), **how)
+            statements.record_statement_posting(
+                statement=row, on=to_local_date(now), where=where, photo=_photo(), **how
+            )
+        first, last = rent.get_accounting_period(last + rent.DAY, 3)
 
 
 def _draft(books: Books, asset: str, how: dict[str, Any], years: int, **terms: Any) -> Contract:
-    row = Contract(ends_on=rent.last_day(terms["starts_on"], years), **terms)
-    return contracts.write(books=books, contracts=[(row, [books.assets.get(name=asset)])], **how)[0]
+    row = Contract(ends_on=rent.compute_term_end(terms["starts_on"], years), **terms)
+    return contracts.create_contracts(books=books, contracts=[(row, [books.assets.get(name=asset)])], **how)[0]
 
 
 def _books(stage: Stage, code: str) -> Books:
@@ -204,7 +208,7 @@ def without_a_resolution(stage: Stage) -> Play:
     yield (now := _at(stage, 6))
     books, how, today = _books(stage, "LJ"), _acting(stage, "LJ", now), to_local_date(now)
     rule: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
-    bookkeeping.set_rule(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
+    bookkeeping.create_local_rule(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
     signed: dict[str, Any] = {
         "signed_on": today,
         "starts_on": stage.today + timedelta(days=40),
@@ -215,11 +219,11 @@ def without_a_resolution(stage: Stage) -> Play:
     pond = _draft(books, "西鱼塘", how, 15, tenant="菱角垂钓园", yearly=8000_00, **terms)
     try:
         # Meant to be refused: the lease needs a resolution, so it is put to the members instead.
-        contracts.sign(contract=pond, **signed)
+        contracts.sign_contract(contract=pond, **signed)
     except Refusal:
-        deciding.propose(row=pond, procedure="member_assembly", **how)
+        deciding.propose_to_meeting(row=pond, procedure="member_assembly", **how)
     machine = _draft(books, "插秧机", how, 1, tenant="菱角农机服务队", yearly=3000_00, **terms)
-    contracts.sign(contract=machine, minutes="理事会记录本第 7 页", minutes_on=today, **signed)
+    contracts.sign_contract(contract=machine, minutes="理事会记录本第 7 页", minutes_on=today, **signed)
 
 
 def _talk(stage: Stage, old: Contract) -> Iterator[datetime]:
@@ -244,12 +248,12 @@ def _talk(stage: Stage, old: Contract) -> Iterator[datetime]:
 
 def _resolve(sitting: Gathering, item: int, text: str, seats: list[Any], now: datetime) -> str:
     how: dict[str, Any] = {"number": sitting.number, "by": sitting.by, "now": now}
-    motion = room.move(item=item, text=text, mover=seats[0], **how).uuid
-    room.second(motion=motion, seat=seats[1], **how)
+    motion = room.propose_motion(item=item, text=text, mover=seats[0], **how).uuid
+    room.second_motion(motion=motion, seat=seats[1], **how)
     room.close_debate(motion=motion, **how)
-    room.count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **how)
+    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **how)
     sitting.record_item_outcome(item, f"通过：{text}", now)
-    return room.resolve(motion=motion, **how).thread.number
+    return room.create_resolution(motion=motion, **how).thread.number
 
 
 def better_price(stage: Stage) -> Play:
@@ -262,18 +266,18 @@ def better_price(stage: Stage) -> Play:
     yield from _talk(stage, old)
     yield (now := _at(stage, 90))
     how, starts_on = _acting(stage, "HT", now), old.ends_on + rent.DAY
-    deciding.propose_ending(now=now)
+    deciding.propose_expiring_contracts(now=now)
     talk = books.group.place.meetings.filter(agenda__about=old.thread.number, kind="talk").get().thread.number
     terms = {"tenant": old.tenant, "yearly": 126_000_00, "months": 6, "rise": 300, "found": Contract.Found.RENEWED}
     new = _draft(books, "老厂房", how, 5, starts_on=starts_on, because=talk, **terms)
     pay_on = stage.today - timedelta(days=45)
-    plan = payouts.plan(
+    plan = payouts.create_payout_plan(
         books=books, title="上年度收益分配", fen=168_000_00, reserve=33_600_00, welfare=16_800_00, pay_on=pay_on, **how
     )
-    listed = statements.of_members(books=books, **how)
-    statements.post(statement=listed, on=to_local_date(now), where=WALL, photo=_photo(), **how)
-    deciding.propose(row=new, procedure="member_assembly", **how)
-    number = deciding.propose(row=plan, procedure="member_assembly", **how).thread.number
+    listed = statements.create_member_statement(books=books, **how)
+    statements.record_statement_posting(statement=listed, on=to_local_date(now), where=WALL, photo=_photo(), **how)
+    deciding.propose_to_meeting(row=new, procedure="member_assembly", **how)
+    number = deciding.propose_to_meeting(row=plan, procedure="member_assembly", **how).thread.number
     sitting = Gathering(stage, "HT", _at(stage, 70, 19), number)
     with sitting.batch_writes(now):
         meetings.call_meeting(
@@ -287,8 +291,8 @@ def better_price(stage: Stage) -> Play:
         sitting.open_meeting_session(now)
         sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
         resolved = {
-            _resolve(sitting, 2, motions.word_motion(new), seats, now): "签老厂房的新合同",
-            _resolve(sitting, 3, motions.word_motion(plan), seats, now): "把收益发给成员",
+            _resolve(sitting, 2, motions.format_draft_motion(new), seats, now): "签老厂房的新合同",
+            _resolve(sitting, 3, motions.format_draft_motion(plan), seats, now): "把收益发给成员",
         }
     yield (now := now + timedelta(hours=1))
     sitting.close_meeting(now)
@@ -296,15 +300,15 @@ def better_price(stage: Stage) -> Play:
     sitting.post_drafted_minutes(now)
     how = _acting(stage, "HT", now)
     for one, what in resolved.items():
-        room.set_duty(number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how)
-        room.post(number=one, where=WALL, **how)
+        room.add_duty(number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how)
+        room.post_resolution(number=one, where=WALL, **how)
     yield (now := _at(stage, 45))
     how = _acting(stage, "HT", now)
-    duties = [(one, room.put_in_force(number=one, **how).duties.get().uuid) for one in resolved]
-    contracts.sign(contract=new, signed_on=pay_on, starts_on=starts_on, paper=_photo(), **how)
-    payouts.pay(payout=plan, on=pay_on, **how)
+    duties = [(one, room.put_resolution_in_force(number=one, **how).duties.get().uuid) for one in resolved]
+    contracts.sign_contract(contract=new, signed_on=pay_on, starts_on=starts_on, paper=_photo(), **how)
+    payouts.record_payout_payment(payout=plan, on=pay_on, **how)
     for one, duty in duties:
-        room.finish_duty(number=one, duty=duty, text="办好了。", **how)
+        room.record_duty_done(number=one, duty=duty, text="办好了。", **how)
 
 
 def live(stage: Stage, communities: set[str]) -> Iterator[Play]:

@@ -77,7 +77,7 @@ def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
     worker, unit = stage.cast.get_worker(COMMUNITY, 0), stage.cast.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days))
     number = tickets.record_ticket(
-        ticket=tickets.Ticket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
+        ticket=tickets.HotlineTicket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
         words=call.words,
         community=stage.ground.communities[COMMUNITY],
         where=call.where,
@@ -94,20 +94,20 @@ def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
     yield (now := now + 4 * HOUR)
     by, promised = stage.cast.get_unit_responder(unit, 0), day + timedelta(days=2 if call.result else call.days + 4)
-    answering.accept(number=number, by=by, now=now)
-    matter = answering.promise(number=number, what=call.promise, due=promised, by=by, now=now)
+    answering.accept_matter(number=number, by=by, now=now)
+    matter = answering.make_commitment(number=number, what=call.promise, due=promised, by=by, now=now)
     stage.done += 3
     if call.result:
         yield (now := now + DAY)
         proof = [Photo(photo(call.title, "hotline"), call.title)]
         owed = matter.commitments.get().uuid
-        answering.deliver(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
+        answering.deliver_commitment(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
         stage.done += 1
     if call.assessed:
         yield (now := now + DAY)
         ringer = stage.cast.viewers[CALLBACK]
-        judging.judge(voice=number, heard=True, solved=True, satisfied=5, how="phone", by=ringer, now=now)
-        tickets.mark_replied(number=number, by=worker, now=now)
+        judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="phone", by=ringer, now=now)
+        tickets.mark_ticket_replied(number=number, by=worker, now=now)
         stage.done += 2
 
 

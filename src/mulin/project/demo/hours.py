@@ -7,7 +7,7 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 
 from mulin.apps.timebank.actions import applying, claims, clearing, helping, moving, reporting
-from mulin.apps.timebank.actions.helping import Plan
+from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import between
 from mulin.core.gate import Viewer
@@ -56,21 +56,23 @@ class Neighbours:
         """Arrange ninety minutes of help, moving them earlier in the day if the helper is already booked."""
         self.stage.done += 1
         for start in (begun, begun - LONG, begun - 2 * LONG, begun - 3 * LONG):
-            said = Plan(kind, helper, served, start, start + LONG, from_card)
+            said = HelpPlan(kind, helper, served, start, start + LONG, from_card)
             with suppress(Refusal):
-                return helping.plan(said=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
+                return helping.plan_help(said=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
         """Record planned help as given, with a signed receipt."""
         self.stage.done += 1
         began, ended = row.planned_from or now, row.planned_until or now
-        return helping.given(row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(0), now=now)
+        return helping.record_help_given(
+            row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(0), now=now
+        )
 
     def approve_help(self, row: Help, now: datetime) -> Help:
         """Approve claimed hours as a second worker."""
         self.stage.done += 1
-        return claims.approve(row=row, by=self.get_staff_member(1), now=now)
+        return claims.approve_help(row=row, by=self.get_staff_member(1), now=now)
 
     def live(self) -> Play:
         """Seed help about every two months, from planning to credit, leaving the last claims unapproved."""
@@ -88,7 +90,7 @@ class Neighbours:
             row = self.approve_help(row, begun + 20 * HOUR)
             if row.state == Help.State.HELD:  # the two help each other
                 yield begun + 21 * HOUR
-                claims.look_again(row=row, right=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
+                claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
 
     def back(self) -> Play:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
@@ -102,7 +104,7 @@ class Neighbours:
             row = self.approve_help(row, begun + 25 * HOUR)
             if looked and row.state == Help.State.HELD:
                 yield begun + 26 * HOUR
-                claims.look_again(row=row, right=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
+                claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
 
     def seed_forged_claim(self) -> Play:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
@@ -115,7 +117,7 @@ class Neighbours:
         yield begun + 21 * HOUR
         true = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=begun).latest("planned_from")
         hours = [at for one in (true, row) for at in (one.planned_from, one.planned_until) if at]
-        row = helping.given(
+        row = helping.record_help_given(
             row=row, began=min(hours), ended=max(hours), signed=True, by=self.get_staff_member(0), now=begun + 21 * HOUR
         )
         with suppress(Refusal):
@@ -124,12 +126,12 @@ class Neighbours:
             raise RuntimeError("hours were made up and credited")
         yield begun + 22 * HOUR
         why = "那个时候他在别家帮忙，有签过名的条子。"
-        claims.refuse(row=row, why=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
+        claims.reject_help(row=row, why=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """Apply at the counter for one hour on a resident's behalf."""
         self.stage.done += 1
-        return applying.apply(
+        return applying.create_card_application(
             person=person, kind=kind, minutes=60, words=words, service=service, by=self.get_staff_member(0), now=now
         )
 
@@ -139,11 +141,11 @@ class Neighbours:
         yield now
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
-        moving.donate(holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key)
+        moving.donate_to_pool(holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key)
         now += 48 * HOUR
         yield now
         row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
-        applying.agree(row=row, by=self.get_staff_member(1), now=now + HOUR)
+        applying.approve_card_application(row=row, by=self.get_staff_member(1), now=now + HOUR)
         begun = start_of_day(day_of(self.stage.today, YEAR - 30)) + 9 * HOUR
         yield begun - 20 * HOUR
         paid = self.plan_help(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
@@ -162,9 +164,11 @@ class Neighbours:
         yield now
         by = self.get_staff_member(0)
         words = "星期四上午要去社区医院，想请人陪一下。"
-        helping.ask(person=self.served, service="clinic", words=words, offers=False, by=by, now=now)
+        helping.request_or_offer_help(person=self.served, service="clinic", words=words, offers=False, by=by, now=now)
         words = "周末有空，水龙头、灯泡都会修。"
-        helping.ask(person=self.helpers[1], service="repairs", words=words, offers=True, by=by, now=now)
+        helping.request_or_offer_help(
+            person=self.helpers[1], service="repairs", words=words, offers=True, by=by, now=now
+        )
         self.stage.done += 2
 
 
@@ -192,10 +196,10 @@ def piles(stage: Stage) -> Play:
         now = start_of_day(day_of(stage.today, day)) + 16 * HOUR
         yield now
         pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
-        for row, why in claims.approve_many(uuids=list(pile), by=by, now=now):
-            claims.refuse(row=row, why=why, by=by, now=now)
+        for row, why in claims.approve_help_batch(uuids=list(pile), by=by, now=now):
+            claims.reject_help(row=row, why=why, by=by, now=now)
             stage.done += 1
-        reporting.mark_reported(before=to_local_date(now), by=by, now=now)
+        reporting.mark_hours_reported(before=to_local_date(now), by=by, now=now)
         stage.done += 1
 
 
@@ -215,13 +219,13 @@ def settle(stage: Stage) -> Play:
     """Seed one settlement of the hours that the communities owe each other."""
     now = start_of_day(day_of(stage.today, YEAR - 80)) + 15 * HOUR
     yield now
-    if not any(one.open for one in between.standing()):
+    if not any(one.open for one in between.compute_community_balances()):
         return  # a street of one community
-    row = clearing.draw_up(by=stage.cast.get_office_member(0), now=now)
+    row = clearing.create_settlement(by=stage.cast.get_office_member(0), now=now)
     for code, place in stage.ground.communities.items():
-        if place.path in between.lines_of(row):
-            clearing.sign(row=row, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
-    clearing.agree(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
+        if place.path in between.parse_settlement_lines(row):
+            clearing.sign_settlement(row=row, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
+    clearing.post_settlement(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
     stage.done += 2
 
 

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 from mulin.apps.press.actions import methods
-from mulin.apps.press.rules.methods import read
+from mulin.apps.press.rules.methods import parse_method_card
 from mulin.core.records.days import start_of_day
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
@@ -21,14 +21,18 @@ def live(stage: Stage) -> Iterator[datetime]:
     """Write or adapt and then publish each working method on its day, as the community's secretary."""
     numbers: dict[str, str] = {}
     for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
-        code, card, now = said["community"], read(said), start_of_day(day_of(stage.today, said["day"])) + AT
+        code, card, now = (
+            said["community"],
+            parse_method_card(said),
+            start_of_day(day_of(stage.today, said["day"])) + AT,
+        )
         yield now
         by, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
         if "from" in said:
-            number = methods.copy(number=numbers[said["from"]], place=place, by=by, now=now).thread.number
-            methods.change(number=number, card=card, based_on=1, by=by, now=now)
+            number = methods.copy_method(number=numbers[said["from"]], place=place, by=by, now=now).thread.number
+            methods.update_method(number=number, card=card, based_on=1, by=by, now=now)
         else:
-            number = methods.write(card=card, place=place, by=by, now=now).thread.number
-        methods.show(number=number, by=by, now=now)
+            number = methods.create_method(card=card, place=place, by=by, now=now).thread.number
+        methods.publish_method(number=number, by=by, now=now)
         numbers[said["key"]] = number
         stage.done += 2 + ("from" in said)

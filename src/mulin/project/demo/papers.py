@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.actions import issues, printing
-from mulin.apps.press.actions.issues import MOTTO, NAME, Shape
+from mulin.apps.press.actions.issues import MOTTO, NAME, IssueSettings
 from mulin.apps.press.models import Issue
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
@@ -64,8 +64,8 @@ def register() -> None:
 
 def _print(place: Place, site: str, until: datetime) -> None:
     """Lay out and print one newspaper issue as it would have been made at `until`."""
-    shape = Shape(name=NAME, day=to_local_date(until), motto=MOTTO, leaflet=True)
-    issue = issues.begin(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
+    shape = IssueSettings(name=NAME, day=to_local_date(until), motto=MOTTO, leaflet=True)
+    issue = issues.create_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
     Issue.objects.filter(pk=issue.pk).update(site=site)
-    issues.lay_out(uuid=issue.uuid, version=issue.version, now=until)
+    issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=until)
     printing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=timezone.now())

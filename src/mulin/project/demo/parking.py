@@ -170,7 +170,9 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
     given: list[tuple[Opinion, str, str]] = []
     for seat, (side, text, answer, reason) in zip(seats, OPINIONS, strict=False):
         yield (now := now + timedelta(minutes=5))
-        opinion = room.give(number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now)
+        opinion = room.record_opinion(
+            number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now
+        )
         given.append((opinion, answer, reason))
     yield (now := now + timedelta(minutes=9))
     with hearing.batch_writes(now):
@@ -179,7 +181,7 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
     yield (now := _at(stage, HEARING + 2, 600))
     with hearing.batch_writes(now):
         for opinion, answer, reason in given:
-            room.answer(
+            room.answer_opinion(
                 number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
             )
         hearing.post_drafted_minutes(now)
@@ -225,7 +227,7 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     yield (now := council.begins + timedelta(minutes=9))
     with council.batch_writes(now):
         room.close_debate(number=council.number, motion=motion, by=council.by, now=now)
-        room.count(
+        room.record_vote_count(
             number=council.number, motion=motion, counts=[ChannelCount("hand", 13, 3, 1)], by=council.by, now=now
         )
         council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
@@ -237,8 +239,8 @@ def _debated(stage: Stage, council: Gathering, seats: list[UUID]) -> Generator[d
     """Move, second and debate the parking motion, close the debate and return the motion's UUID."""
     number, by, now = council.number, council.by, council.begins + timedelta(minutes=6)
     yield now
-    motion = room.move(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-    room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
+    motion = room.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
+    room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=5))
         council.record_speech(seat, side, gist, now)
@@ -251,7 +253,7 @@ def _debated(stage: Stage, council: Gathering, seats: list[UUID]) -> Generator[d
 def _refused(council: Gathering, motion: UUID, now: datetime) -> None:
     """Try to count the vote without a quorum, and fail the build unless the refusal names 19:42."""
     try:
-        room.count(
+        room.record_vote_count(
             number=council.number, motion=motion, counts=[ChannelCount("hand", 12, 1, 0)], by=council.by, now=now
         )
     except Refusal as refusal:
@@ -265,15 +267,15 @@ def _resolved(stage: Stage, council: Gathering, motion: UUID, matter: str) -> It
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by, groups = council.by, stage.cast.groups
     yield (now := _at(stage, POSTED, 590))
-    row = room.resolve(number=council.number, motion=motion, by=by, now=now)
+    row = room.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = row.thread.number
     for owed in DUTIES:
         due = day_of(stage.today, IN_FORCE + owed.days)
-        room.set_duty(number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now)
-    room.post(number=number, where=WALL, by=by, now=now)
+        room.add_duty(number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now)
+    room.post_resolution(number=number, where=WALL, by=by, now=now)
     council.post_drafted_minutes(now)
     yield (now := _at(stage, IN_FORCE, 570))
-    room.put_in_force(number=number, by=by, now=now)
+    room.put_resolution_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
 
 
@@ -285,7 +287,7 @@ def _done(stage: Stage, matter: str) -> Iterator[datetime]:
 
 
 def _deliver(stage: Stage, matter: str, owed: Owed, now: datetime) -> None:
-    answering.deliver(
+    answering.deliver_commitment(
         number=matter,
         commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
         text=owed.text,
@@ -332,7 +334,7 @@ def _appraised(stage: Stage, story: Story, matter: str) -> Iterator[datetime]:
 
 
 def _says_of(meeting: Gathering, seat: UUID, duty: Duty, solved: bool, now: datetime) -> None:  # noqa: FBT001
-    room.appraise(
+    room.record_appraisal(
         number=meeting.number,
         item=1,
         seat=seat,
@@ -350,7 +352,7 @@ def _solved(stage: Stage, matter: str, voices: int) -> Iterator[datetime]:
     """Seed the office's new gate in the wall, and call-backs in which most residents rate it solved."""
     yield (now := _at(stage, APPRAISAL + 11, 620))
     due = day_of(stage.today, APPRAISAL + 11 + AGAIN.days)
-    answering.promise(number=matter, what=AGAIN.what, due=due, by=stage.cast.get_office_member(0), now=now)
+    answering.make_commitment(number=matter, what=AGAIN.what, due=due, by=stage.cast.get_office_member(0), now=now)
     yield (now := _at(stage, APPRAISAL + 11 + AGAIN.took, 950))
     _deliver(stage, matter, AGAIN, now)
     now = _at(stage, APPRAISAL + 12 + AGAIN.took, 540)
@@ -360,7 +362,7 @@ def _solved(stage: Stage, matter: str, voices: int) -> Iterator[datetime]:
         with write_to_register(by=by, now=now):
             for index in range(first, min(first + CALLS, voices)):
                 solved = index % 9 != 4
-                judging.judge(
+                judging.record_evaluation(
                     voice=number_of(STORY, index),
                     heard=True,
                     solved=solved,

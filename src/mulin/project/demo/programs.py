@@ -7,8 +7,8 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from mulin.apps.voice.actions import intake, posting
-from mulin.apps.voice.actions.posting import Post, fingerprint
-from mulin.apps.voice.queries.locating import locate
+from mulin.apps.voice.actions.posting import Open311Request, compute_request_fingerprint
+from mulin.apps.voice.queries.locating import resolve_location
 from mulin.core.access.actions import create_api_key, revoke_api_key
 from mulin.core.access.models import ApiKey
 from mulin.core.places.geometry import Point
@@ -67,21 +67,21 @@ def live(stage: Stage, start: datetime, communities: set[str]) -> Iterator[datet
         home = stage.ground.communities[report.community]
         at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
         yield at
-        place, _sure = locate(whole, point=_point(home), address=home.name, address_id="")
-        sent = Post(
+        place, _sure = resolve_location(whole, point=_point(home), address=home.name, address_id="")
+        sent = Open311Request(
             service_code=report.service_code,
             words=report.words,
             place=place,
             point=_point(home),
             address=home.name,
             answers=report.answers,
-            print=fingerprint({"description": [report.words]}),
+            print=compute_request_fingerprint({"description": [report.words]}),
         )
-        slip, _new = posting.post(sent=sent, key=hotline.row, now=at)
+        slip, _new = posting.record_open311_request(sent=sent, key=hotline.row, now=at)
         stage.done += 1
         if report.answer:
             yield at + timedelta(minutes=50)
             worker = stage.cast.get_worker(report.community, 0)
             number = slip.voice.thread.number
-            intake.answer(number=number, text=report.answer, by=worker, now=at + timedelta(minutes=50))
+            intake.answer_voice_directly(number=number, text=report.answer, by=worker, now=at + timedelta(minutes=50))
             stage.done += 1

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.apps.deliberation import actions as room
-from mulin.apps.deliberation.queries.ticking import Ticked
+from mulin.apps.deliberation.queries.ticking import OptionBallotSummary
 from mulin.core import costs
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
@@ -41,7 +41,7 @@ def council(stage: Stage) -> Iterator[datetime]:
         held.open_meeting_session(now)
     yield (now := now + timedelta(minutes=25))
     with held.batch_writes(now):
-        room.list_options(
+        room.set_spending_options(
             number=number,
             item=1,
             money=MONEY,
@@ -50,26 +50,28 @@ def council(stage: Stage) -> Iterator[datetime]:
             by=by,
             now=now,
         )
-        text = Ticked(TITLE, room.type_slips(number=number, item=1, text="\n".join(SLIPS), by=by, now=now)).motion
-        motion = room.move(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
-        room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        text = OptionBallotSummary(
+            TITLE, room.record_option_ballots(number=number, item=1, text="\n".join(SLIPS), by=by, now=now)
+        ).motion
+        motion = room.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
+        room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
         room.close_debate(number=number, motion=motion, by=by, now=now)
-        room.count(number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now)
+        room.record_vote_count(number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now)
         held.record_item_outcome(1, text, now)
         held.close_meeting(now)
     yield (now := held.begins + NEXT_MORNING)
-    resolved = room.resolve(number=number, motion=motion, by=by, now=now)
+    resolved = room.create_resolution(number=number, motion=motion, by=by, now=now)
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
-    room.set_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
-    room.post(number=decision, where=WALL, by=by, now=now)
+    room.add_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
+    room.post_resolution(number=decision, where=WALL, by=by, now=now)
     held.post_drafted_minutes(now)
     yield (now := now + timedelta(days=4))
     held.sign_minutes(seats, now)
     yield (now := now + timedelta(days=POSTING_DAYS - 3))
-    room.put_in_force(number=decision, by=by, now=now)
+    room.put_resolution_in_force(number=decision, by=by, now=now)
     yield (now := now + timedelta(days=10))
-    room.finish_duty(
+    room.record_duty_done(
         number=decision, duty=resolved.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
     )
     stage.done += 13

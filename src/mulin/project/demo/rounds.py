@@ -12,10 +12,10 @@ from functools import partial
 from django.db.models import Q
 
 from mulin.apps.care.actions import follow_ups, visits, weekly
-from mulin.apps.care.actions.weekly import HOUR, Agreed, Slip
+from mulin.apps.care.actions.weekly import HOUR, AgreedVisit, VisitSlip
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.week import HOURS, SATURDAY
-from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split
+from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
 from mulin.core.gate import Viewer
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
@@ -89,13 +89,15 @@ class Rounds:
         choices = []
         for pair in pairs:
             needs, slots = homes[pair.person_id]
-            both = set(split(slots) or SLOTS) & set(split(pair.helper.slots) or SLOTS)
-            choices.append((pair, [at for code, at in times if code in both], split(needs)))
+            both = set(split_codes(slots) or SLOTS) & set(split_codes(pair.helper.slots) or SLOTS)
+            choices.append((pair, [at for code, at in times if code in both], split_codes(needs)))
         self.stage.done += 1
         for _try in range(TRIES):
-            agreed = [Agreed(pair, self.chance.choice(at), self.chance.choice(needs)) for pair, at, needs in choices]
+            agreed = [
+                AgreedVisit(pair, self.chance.choice(at), self.chance.choice(needs)) for pair, at, needs in choices
+            ]
             with suppress(Refusal):
-                return weekly.plan_many(agreed=agreed, by=self.worker, now=now)
+                return weekly.plan_weekly_visits(agreed=agreed, by=self.worker, now=now)
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
     def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
@@ -106,7 +108,7 @@ class Rounds:
             if others and (last or chance.random() < often):
                 outcomes[chance.choice(others).pk] = outcome
         slips = [
-            Slip(
+            VisitSlip(
                 visit,
                 visit.starts_at + timedelta(minutes=chance.randint(0, 9)),
                 visit.ends_at - timedelta(minutes=chance.randint(0, 20)),
@@ -115,7 +117,7 @@ class Rounds:
             )
             for visit in made
         ]
-        weekly.type_in(slips=slips, by=self.worker, now=now)
+        weekly.record_visit_slips(slips=slips, by=self.worker, now=now)
         self.stage.done += 1
         if outcomes and not last:
             self.schedule_at(now + HOUR, self.finish_follow_ups)
@@ -126,7 +128,7 @@ class Rounds:
     def finish_follow_ups(self, now: datetime) -> None:
         """Complete all open follow-ups of visits and ended pairs, as the worker."""
         for row in FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path).order_by("pk"):
-            follow_ups.finish(row=row, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
+            follow_ups.record_follow_up_result(row=row, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
             self.stage.done += 1
 
     def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
@@ -138,12 +140,12 @@ class Rounds:
         """Record a visit that the helper reports by phone, and schedule its confirmation for the next day."""
         if not Visit.objects.filter(pk=visit.pk, state=Visit.State.PLANNED).exists():
             return
-        visits.begin(visit=visit, how="phone", by=self.worker, now=now)
+        visits.begin_visit(visit=visit, how="phone", by=self.worker, now=now)
         left = now + timedelta(minutes=self.chance.randint(30, 55))
-        visits.end(visit=visit, outcome="well", by=self.worker, now=left)
+        visits.end_visit(visit=visit, outcome="well", by=self.worker, now=left)
         self.stage.done += 2
         self.schedule_at(left + timedelta(days=1), partial(self._confirm_visit, visit))
 
     def _confirm_visit(self, visit: Visit, now: datetime) -> None:
-        visits.confirm(visit=visit, happened=True, by=self.stage.cast.viewers[CALLBACK], now=now)
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=self.stage.cast.viewers[CALLBACK], now=now)
         self.stage.done += 1

@@ -7,7 +7,7 @@ from functools import cache
 from itertools import cycle
 from pathlib import Path
 
-from mulin.apps.voice.rules.categories import USUAL
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.project.demo import stories
 from mulin.project.demo.stories import Said, Step, Story
 from mulin.project.demo.units import PROPERTY_NAMES
@@ -38,7 +38,7 @@ def _build_steps(course: str, promised: str, done: str, day: int) -> tuple[Step,
 @cache
 def load() -> tuple[Story, ...]:
     """Return the small repairs as stories."""
-    rows, categories = stories.read(FILE)["matters"], {usual.code: usual.name for usual in USUAL}
+    rows, categories = stories.read(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
     speakers = {community: cycle(_list_speakers(community)) for community in {row[0] for row in rows}}
     found = []
     for community, day, category, course, title, _english, words, promised, done in rows:

@@ -11,8 +11,8 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from mulin.apps.sheets.actions import fills
-from mulin.apps.sheets.queries.fills import open_fill
-from mulin.apps.sheets.queries.planning import build_plan
+from mulin.apps.sheets.queries.fills import open_stored_fill
+from mulin.apps.sheets.queries.planning import build_fill_plan
 from mulin.project.demo.telling import Stage
 
 ALLOWANCE = "80周岁以上老年人高龄津贴花名册"
@@ -103,16 +103,16 @@ def arrange(stage: Stage, now: datetime) -> None:
     ]
     for name, data, days in plans:
         then = now - timedelta(days=days)
-        fill = fills.start_fill(upload=fills.Upload(name, data), place=home, by=worker, now=then)
-        opened = open_fill(fill, worker, then)
+        fill = fills.start_form_fill(upload=fills.Upload(name, data), place=home, by=worker, now=then)
+        opened = open_stored_fill(fill, worker, then)
         assert opened is not None  # noqa: S101 - it was made this moment
         going = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
         opened = replace(opened, setup=replace(opened.setup, **going) if "津贴" in name else opened.setup)  # type: ignore[arg-type]
         if fill.title == ALLOWANCE:
-            plan = build_plan(opened)
-            fills.log_plan(opened, plan, **going)
-            fills.record_fill(fill, opened, plan)
-        fills.remember_form(fill=fill, opened=opened, by=worker, now=then)
+            plan = build_fill_plan(opened)
+            fills.log_form_handover(opened, plan, **going)
+            fills.mark_fill_done(fill, opened, plan)
+        fills.remember_form_setup(fill=fill, opened=opened, by=worker, now=then)
         if fill.done_at is None:
             fill.delete()
         else:  # as the night after has left it

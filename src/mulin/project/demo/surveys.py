@@ -10,13 +10,13 @@ from datetime import datetime, timedelta
 from django.utils.translation import gettext_noop
 
 from mulin.apps.surveys.actions import answers, population, running, sampling
-from mulin.apps.surveys.actions.answers import Filled
-from mulin.apps.surveys.actions.running import Plan
-from mulin.apps.surveys.models import Counting, Invitation, SurveyAnswer
-from mulin.apps.surveys.queries.surveys import code_of
+from mulin.apps.surveys.actions.answers import FilledForm
+from mulin.apps.surveys.actions.running import SurveyPlan
+from mulin.apps.surveys.models import CountingUnit, Invitation, SurveyAnswer
+from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.surveys.rules.results import K
+from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
@@ -85,20 +85,20 @@ def _prepare(
     words: tuple[str, str],
     asked: Sequence[Question],
     days: tuple[int, int],
-    counting: str = Counting.HOUSEHOLD,
+    counting: str = CountingUnit.HOUSEHOLD,
 ) -> str:
     first, last = (day_of(stage.today, day) for day in days)
-    plan = Plan(words[0], words[1], place, first, last, counting=counting, open_door=True)
-    number = running.make(plan=plan, by=by, now=now).thread.number
+    plan = SurveyPlan(words[0], words[1], place, first, last, counting=counting, open_door=True)
+    number = running.create_survey(plan=plan, by=by, now=now).thread.number
     for one in asked:
-        running.add_question(number=number, asked=one, by=by)
+        running.add_survey_question(number=number, asked=one, by=by)
     stage.done += 1 + len(asked)
     return number
 
 
 def _figures(stage: Stage, by: Viewer, now: datetime) -> None:
     """Record the demo's population by community and age group, and its number of households."""
-    groups = dict(zip(rules.ages(0, 120), rules.AGES, strict=True))
+    groups = dict(zip(rules.list_age_groups(0, 120), rules.AGES, strict=True))
     counts: Counter[tuple[str, str]] = Counter()
     for path, born in Person.objects.values_list("place_path", "birth_year"):
         old = now.year - born if born else 40
@@ -107,7 +107,7 @@ def _figures(stage: Stage, by: Viewer, now: datetime) -> None:
     for door in Household.objects.values_list("door__path", flat=True):
         counts[door.split("/")[1], population.HOUSEHOLDS] += 1
     rows = "\n".join(f"{code} {group} {count}" for (code, group), count in sorted(counts.items()))
-    population.set_figures(
+    population.set_population_figures(
         within=stage.ground.street.path,
         rows=rows,
         starts_on=day_of(stage.today, 0),
@@ -118,9 +118,9 @@ def _figures(stage: Stage, by: Viewer, now: datetime) -> None:
     stage.done += 1
 
 
-def _fill(questions: Sequence[Question], chance: random.Random, ticking: random.Random) -> Filled:
+def _fill(questions: Sequence[Question], chance: random.Random, ticking: random.Random) -> FilledForm:
     """Generate one household's survey answers, with preferences that depend on age."""
-    ages = rules.ages(18, 120)
+    ages = rules.list_age_groups(18, 120)
     old = chance.choices(range(4), (22, 38, 26, 14))[0]
     leaning = ((1, 2, 1, 6, 3), (3, 3, 1, 5, 3), (6, 5, 3, 1, 2), (7, 6, 4, 0, 1))[old]
     values: dict[str, list[int]] = {}
@@ -143,7 +143,7 @@ def _fill(questions: Sequence[Question], chance: random.Random, ticking: random.
                 values[key] = [chance.randint(2, 21)]
             case _:
                 values[key] = chance.choices(range(1, one.top + 1), [*leaning, 1, 1][: one.top])
-    return Filled(ages[old], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
+    return FilledForm(ages[old], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
 
 
 def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) -> Play:
@@ -161,12 +161,12 @@ def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) 
             stage.done += 1
             if luck >= ANSWERS:
                 outcome = Invitation.Outcome.REFUSED if luck < ANSWERS + SAID_NO else Invitation.Outcome.AWAY
-                sampling.visit(pk=row.pk, outcome=outcome, by=worker, now=now)
+                sampling.record_visit_outcome(pk=row.pk, outcome=outcome, by=worker, now=now)
                 continue
             door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE, Door.COUNTER), (36, 44, 12, 8))[0]
-            answers.answer(
+            answers.record_survey_answer(
                 number=number,
-                code=code_of(row),
+                code=get_invitation_code(row),
                 filled=_fill(questions, chance, ticking),
                 door=door,
                 by=ANONYMOUS if door == Door.WEB else worker,
@@ -183,18 +183,18 @@ def needs(stage: Stage) -> Play:
     _figures(stage, office, now)
     words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
     number = _prepare(stage, street, by=office, now=now, words=words, asked=NEEDS, days=(250, 264))
-    sampling.announce(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
+    sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
     now = _at(stage, 250, 541)
     yield now
-    sampling.draw(number=number, by=office, now=now)
+    sampling.draw_survey_sample(number=number, by=office, now=now)
     running.open_survey(number=number, by=office, now=now)
     yield from _ask(stage, number, NEEDS, range(251, 263))
     yield _at(stage, 265, 541)
     stage.done += 5
-    running.close(number=number, by=office, now=_at(stage, 265, 541))
+    running.close_survey(number=number, by=office, now=_at(stage, 265, 541))
     yield _at(stage, 265, 570)
-    if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= K:
-        running.publish(number=number, by=office, now=_at(stage, 265, 570))
+    if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
+        running.publish_survey_results(number=number, by=office, now=_at(stage, 265, 570))
 
 
 def canteen(stage: Stage) -> Play:
@@ -204,14 +204,14 @@ def canteen(stage: Stage) -> Play:
     yield now
     words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")
     number = _prepare(
-        stage, place, by=office, now=now, words=words, asked=CANTEEN, days=(359, 375), counting=Counting.PERSON
+        stage, place, by=office, now=now, words=words, asked=CANTEEN, days=(359, 375), counting=CountingUnit.PERSON
     )
     if not Person.objects.filter(place_path__startswith=place.path).exists():
         return
-    sampling.announce(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
+    sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
     now = _at(stage, 359, 541)
     yield now
-    sampling.draw(number=number, by=office, now=now)
+    sampling.draw_survey_sample(number=number, by=office, now=now)
     running.open_survey(number=number, by=office, now=now)
     stage.done += 3
     for count, at in enumerate(_ask(stage, number, CANTEEN, range(360, 370))):

@@ -11,11 +11,11 @@ from datetime import date, datetime, timedelta
 from mulin.apps.voice.actions import answering, clocks, intake, joining, judging, matters
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.whereabouts import written
+from mulin.apps.voice.actions.whereabouts import parse_problem_location
 from mulin.apps.voice.models import CallRequest, Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.categories import USUAL
-from mulin.apps.voice.rules.pausing import PAUSES
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
+from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.gate import ANONYMOUS as PASSER_BY
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import EscalationLevel, Group
@@ -139,7 +139,7 @@ class Telling:
         elif beat.what == "open":
             self._open_matter()
         elif beat.what == "join":
-            matter = joining.link(
+            matter = joining.link_voice_to_matter(
                 voice=self.numbers[beat.voice],
                 matter=self.number,
                 by=self._get_worker(),
@@ -159,7 +159,7 @@ class Telling:
         said = self.story.also[index - 1] if index else self.story.first
         place = self.stage.ground.get_place(said.community, said.door)
         by, speaker = self._choose_recorder_and_speaker(said, index)
-        slip = intake.record(
+        slip = intake.record_voice(
             by=by,
             now=self.now,
             words=said.words.strip(),
@@ -167,7 +167,7 @@ class Telling:
             kind=said.kind,
             place=place,
             speaker=speaker,
-            where=written(said.where, home=place),
+            where=parse_problem_location(said.where, home=place),
             heard_at=heard_at(said, self.now, self.chance),
             words_public=said.consent,
             with_slip=speaker is not ANONYMOUS,
@@ -198,8 +198,8 @@ class Telling:
             title=story.title,
             description=story.public,
             where=story.first.where,
-            category=code_of({row.code: row.name for row in USUAL}, story.category),
-            suggested=next((one.code for one in categories.suggest(story.first.words)), ""),
+            category=code_of({row.code: row.name for row in DEFAULT_CATEGORIES}, story.category),
+            suggested=next((one.code for one in categories.suggest_categories(story.first.words)), ""),
             klass=story.klass,
             by=self._get_worker(),
             now=self.now,
@@ -211,17 +211,21 @@ class Telling:
     def _step_accept(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
         self._update_matter(
-            answering.accept(number=self.number, by=self._get_assignee_staff(), now=self.now, text=step.text())
+            answering.accept_matter(number=self.number, by=self._get_assignee_staff(), now=self.now, text=step.text())
         )
 
     def _step_decline(self, step: Step, _beat: Beat) -> None:
         self._update_matter(
-            answering.decline(number=self.number, reason=step.text(), by=self._get_assignee_staff(), now=self.now)
+            answering.decline_matter(
+                number=self.number, reason=step.text(), by=self._get_assignee_staff(), now=self.now
+            )
         )
 
     def _step_hand_over(self, step: Step, _beat: Beat) -> None:
         unit, by = self.cast.groups[step.fact["to"]], self._get_assignee_staff()
-        self._update_matter(answering.hand_over(number=self.number, unit=unit, text=step.text(), by=by, now=self.now))
+        self._update_matter(
+            answering.propose_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
+        )
 
     def _step_take_over(self, step: Step, _beat: Beat) -> None:
         by = self.cast.get_unit_responder(self.cast.groups[step.fact["to"]], self.turn)
@@ -233,7 +237,7 @@ class Telling:
     def _step_assign(self, step: Step, _beat: Beat) -> None:
         unit = self.cast.groups[step.text("to")]
         self._update_matter(
-            matters.ask(
+            matters.assign_matter_to_unit(
                 number=self.number,
                 unit=unit,
                 by=self.cast.get_office_member(self.turn),
@@ -245,7 +249,7 @@ class Telling:
     def _step_promise(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
         self._update_matter(
-            answering.promise(
+            answering.make_commitment(
                 number=self.number,
                 what=step.text("what"),
                 due=self._get_step_date(step, "due"),
@@ -256,7 +260,7 @@ class Telling:
 
     def _step_propose_date(self, step: Step, _beat: Beat) -> None:
         self._update_matter(
-            answering.propose_date(
+            answering.propose_commitment_date(
                 number=self.number,
                 due=self._get_step_date(step, "due"),
                 text=step.text(),
@@ -268,7 +272,7 @@ class Telling:
     def _step_agree_date(self, step: Step, _beat: Beat) -> None:
         agreed = step.do == "agree_date"
         self._update_matter(
-            matters.agree_date(
+            matters.decide_extension_request(
                 number=self.number, by=self._get_colleague(), now=self.now, agreed=agreed, text=step.text()
             )
         )
@@ -277,7 +281,7 @@ class Telling:
 
     def _step_milestone(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
-        matter = answering.plan(
+        matter = answering.set_next_milestone(
             number=self.number,
             text=step.text(),
             due=self._get_step_date(step, "due"),
@@ -285,14 +289,16 @@ class Telling:
             now=self.now,
         )
         if matter.proposal:  # further ahead than the unit may set by itself
-            matter = matters.agree_date(number=self.number, by=self._get_colleague(), now=self.now, agreed=True)
+            matter = matters.decide_extension_request(
+                number=self.number, by=self._get_colleague(), now=self.now, agreed=True
+            )
         self._update_matter(matter)
 
     def _step_pause(self, step: Step, _beat: Beat) -> None:
         self._update_matter(
-            clocks.pause(
+            clocks.pause_matter_clock(
                 number=self.number,
-                reason=code_of(dict(PAUSES), step.text("reason")),
+                reason=code_of(dict(PAUSE_REASONS), step.text("reason")),
                 until=self._get_step_date(step, "until"),
                 text=step.text(),
                 by=self._get_worker(),
@@ -306,7 +312,7 @@ class Telling:
 
     def _step_progress(self, step: Step, _beat: Beat) -> None:
         self._update_matter(
-            answering.report(
+            answering.report_matter_progress(
                 number=self.number,
                 text=step.text(),
                 by=self._get_assignee_staff(),
@@ -318,7 +324,7 @@ class Telling:
     def _step_deliver(self, step: Step, _beat: Beat) -> None:
         open_ones = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
         self._update_matter(
-            answering.deliver(
+            answering.deliver_commitment(
                 number=self.number,
                 commitment=open_ones.get().uuid,
                 text=step.text(),
@@ -331,7 +337,7 @@ class Telling:
     def _step_explain(self, step: Step, _beat: Beat) -> None:
         self.owners.add(self.held.holder)
         self._update_matter(
-            answering.explain(
+            answering.explain_cannot_be_done(
                 number=self.number,
                 text=step.text(),
                 ground=step.text("ground"),
@@ -355,7 +361,7 @@ class Telling:
     def _step_judge(self, step: Step, _beat: Beat) -> None:
         who, how = int(step.fact["who"]), step.text("how")
         self._update_matter(
-            judging.judge(
+            judging.record_evaluation(
                 voice=self.numbers[who],
                 heard=step.fact["heard"],
                 solved=step.fact["solved"],
@@ -371,7 +377,7 @@ class Telling:
     def _step_reply(self, step: Step, _beat: Beat) -> None:
         speaks = self.former or self.held.holder
         self._update_matter(
-            answering.reply(
+            answering.reply_to_evaluation(
                 number=self.number, text=step.text(), by=self.cast.get_unit_responder(speaks, self.turn), now=self.now
             )
         )
@@ -380,11 +386,13 @@ class Telling:
         """Record that the resident raises the matter again, using the receipt."""
         voice = self.numbers[int(step.fact["who"])]
         slip = Viewer(slips=frozenset({voice}))
-        self._update_matter(judging.say_again(voice=voice, text=step.text(), for_unit=True, by=slip, now=self.now))
+        self._update_matter(
+            judging.reopen_closed_matter(voice=voice, text=step.text(), for_unit=True, by=slip, now=self.now)
+        )
 
     def _step_call(self, step: Step, _beat: Beat) -> None:
         """Record that the responsible unit asks the counter to reach the resident."""
-        self.call = answering.want_call(
+        self.call = answering.request_call_to_speaker(
             number=self.number, text=step.text(), by=self._get_assignee_staff(), now=self.now
         )
         self.stage.done += 1
@@ -393,7 +401,7 @@ class Telling:
         """Record the outcome of the call that the unit asked for."""
         if self.call is None:
             raise BadStory(f"{self.story.key}: nobody asked to be called")
-        matters.note_call(request=self.call, outcome=step.text(), by=self._get_worker(), now=self.now)
+        matters.record_call_outcome(request=self.call, outcome=step.text(), by=self._get_worker(), now=self.now)
         self.stage.done += 1
 
     def _step_silence(self, _step: Step, _beat: Beat) -> None:

@@ -110,11 +110,11 @@ def short_night(now: datetime) -> None:
     today = to_local_date(now)
     running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
     if any(ends and ends <= now for ends, _paused, _due, _told in running):
-        judging.close_windows(now=now)
+        judging.close_evaluation_windows(now=now)
     if any(paused and paused < today for _ends, paused, _due, _told in running):
-        clocks.end_pauses(now=now)
+        clocks.resume_expired_pauses(now=now)
     if any(due and due <= now and told < len(STEPS) for _ends, _paused, due, told in running):
-        clocks.tell_late(now=now)
+        clocks.escalate_overdue_matters(now=now)
     record_daily_checksum(today - timedelta(days=1), now=now)
 
 
@@ -260,7 +260,7 @@ class Small:
         speaker = intake.ANONYMOUS if box else Speaker(name=person.name, phone=person.phone) if web else Speaker(person)
         if stack is not None:
             worker = self.stage.cast.get_worker(raw["community"], 0)
-        slip = intake.record(
+        slip = intake.record_voice(
             by=ANONYMOUS if web else worker,
             now=now,
             words=raw["words"],
@@ -288,11 +288,11 @@ class Small:
         yield then
         worker = self.stage.cast.get_worker(raw["community"], index)
         if "answer" in raw:
-            intake.answer(number=number, text=raw["answer"], by=worker, now=then)
+            intake.answer_voice_directly(number=number, text=raw["answer"], by=worker, now=then)
         elif "refer" in raw:
-            intake.refer(number=number, where=raw["refer"], by=worker, now=then)
+            intake.refer_voice_elsewhere(number=number, where=raw["refer"], by=worker, now=then)
         else:
-            intake.withdraw(number=number, by=worker, now=then, forget=raw.get("forget", False))
+            intake.withdraw_voice(number=number, by=worker, now=then, forget=raw.get("forget", False))
         self.stage.done += 1
 
     def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Play:

@@ -57,7 +57,7 @@ def _keep_cards(street: Street, files: Sequence[str]) -> None:
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
         with catch_refusal():
-            sent = method_file.opened(file.encode())[0]
+            sent = method_file.parse_method_file(file.encode())[0]
             cards[sent.uuid] = {"revision": sent.revision, "title": sent.card.title, "home": sent.home, "file": file}
     street.cards.exclude(card__in=list(cards)).delete()
     MethodCard.objects.bulk_create(

@@ -9,14 +9,14 @@ from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import Any
 
-from mulin.apps.voice.rules.categories import USUAL
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.language import choose_localized_name
 from mulin.core.records import definitions
 from mulin.core.records.definitions import DISTANCES, IndicatorDefinition
 from mulin.project.district.models import Street
 from mulin.project.district.shapes import MONTHLY, STANDING
 
-USUAL_NAMES = {one.code: (one.name, one.name_en) for one in USUAL}
+USUAL_NAMES = {one.code: (one.name, one.name_en) for one in DEFAULT_CATEGORIES}
 
 
 @dataclass

@@ -9,8 +9,8 @@ from datetime import datetime
 from django.db.models import Count
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, Facts, Line, add_many, change_copy
-from mulin.apps.sharing.models import LIVE, Copy, Station
+from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, ItemDetails, NewCopy, add_copies, update_copy
+from mulin.apps.sharing.models import OPEN_STATES, Copy, Station
 from mulin.apps.sharing.queries import stations
 from mulin.apps.sharing.rules import classes, codes
 from mulin.core import typed
@@ -39,8 +39,10 @@ class BooksImport:
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._community = by, now, community
         today = to_local_date(now)
-        self._stations = list(stations.every() if by.ref == SYSTEM.ref else stations.kept_by(by, today))
-        self._lines: list[Line] = []
+        self._stations = list(
+            stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
+        )
+        self._lines: list[NewCopy] = []
         self._labelled: dict[tuple[int, str], tuple[str, int]] = {}  # title, and line of the list (0: listed before)
         self._there = Counter[tuple[int, str]]()
         self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
@@ -67,7 +69,7 @@ class BooksImport:
         """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
         lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
         cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
-        titles = {code.text: build_name_key(codes.title(title.text)) for code, title in cells}
+        titles = {code.text: build_name_key(codes.normalize_book_title(title.text)) for code, title in cells}
         numbers = {number for number in find_row_numbers(titles) if number.isdecimal()}
         if 1 not in map(int, numbers):
             return set()
@@ -91,16 +93,16 @@ class BooksImport:
         return found[0]
 
     def _plan_book_row(self, row: Row) -> str:
-        facts = Facts(
+        facts = ItemDetails(
             title=row.parse_field("title", "", _title, row.text("title")),
             author=row.parse_field("author", "", _short, row.text("author"), 120),
             publisher=row.parse_field("publisher", "", _short, row.text("publisher"), 120),
-            year=row.parse_field("year", None, codes.year, row.text("year")),
-            isbn=row.parse_field("isbn", "", codes.need_isbn, row.text("isbn")),
-            call_number=row.parse_field("call_number", "", classes.call_number, row.text("call_number")),
+            year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
+            isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
+            call_number=row.parse_field("call_number", "", classes.parse_call_number, row.text("call_number")),
         )
         label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
-        code = row.parse_field("barcode", "", codes.barcode, label)
+        code = row.parse_field("barcode", "", codes.parse_barcode, label)
         count = row.parse_field("count", 1, _count, row.text("count"))
         station = row.parse_field("station", None, self._get_lending_station, collapse_whitespace(row.text("station")))
         if row.faults or station is None:
@@ -108,16 +110,16 @@ class BooksImport:
         if code and code != facts.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能登记一件。有好几件，条码请空着。"))
-            return self._plan_barcoded_copy(Line(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row)
+            return self._plan_barcoded_copy(NewCopy(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row)
         if row.text(ENDED):
-            return self._plan_ended_copies(Line(facts, station, state=row.text(ENDED)), count, row)
+            return self._plan_ended_copies(NewCopy(facts, station, state=row.text(ENDED)), count, row)
         known = (station.pk, facts.compute_key(station))
         new = max(0, count - self._there[known])
         self._there[known] -= count - new
-        self._lines += [Line(facts, station)] * new
+        self._lines += [NewCopy(facts, station)] * new
         return "new" if new else "same"
 
-    def _plan_ended_copies(self, line: Line, count: int, row: Row) -> str:
+    def _plan_ended_copies(self, line: NewCopy, count: int, row: Row) -> str:
         """Plan a row of copies without barcodes that are lost, withdrawn or broken."""
         if count > 1 and _SOME.search(row.text(ENDED_WORDS)):
             said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
@@ -132,18 +134,18 @@ class BooksImport:
         self._there[known] = max(0, self._there[known] - count)
         return "same"
 
-    def _plan_copy_state_change(self, line: Line, row: Row) -> str:
+    def _plan_copy_state_change(self, line: NewCopy, row: Row) -> str:
         """Plan the change of an existing copy to lost, withdrawn or broken."""
         copy = Copy.objects.filter(home=line.station, barcode=line.barcode).select_related("home").earliest("pk")
         if copy.state == line.state:
             return "same"
-        if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=LIVE).exists():
+        if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=OPEN_STATES).exists():
             raise Wrong("barcode", _("这一册借出去了、留给了别人或者在书箱里。请在“借和还”里办。"))
         row.note_change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
         self._changing.append((copy, line.state))
         return "changed"
 
-    def _plan_barcoded_copy(self, line: Line, row: Row) -> str:
+    def _plan_barcoded_copy(self, line: NewCopy, row: Row) -> str:
         known = (line.station.pk, line.barcode)
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:
@@ -162,8 +164,8 @@ class BooksImport:
         """Save the validated book copies, all or none."""
         journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
         for copy, state in self._changing:
-            change_copy(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
-        items, copies = add_many(lines=self._lines, by=self._by, now=self._now, imported=True)
+            update_copy(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
+        items, copies = add_copies(lines=self._lines, by=self._by, now=self._now, imported=True)
         journal.track_created([*items, *copies])
 
 
@@ -172,7 +174,7 @@ def _short(text: str, most: int) -> str:
 
 
 def _title(text: str) -> str:
-    return codes.title(_short(text, 200))
+    return codes.normalize_book_title(_short(text, 200))
 
 
 def _count(text: str) -> int:

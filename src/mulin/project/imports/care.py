@@ -17,10 +17,10 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import leaving, needing
-from mulin.apps.care.actions.needing import Needed, Offer
-from mulin.apps.care.forms.needing import HALF, WORDING
+from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer
+from mulin.apps.care.forms.needing import CONSENT_WORDING, HALF_YEAR
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, RISKS, SLOTS, TIPS, join
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
 from mulin.core import typed
 from mulin.core.gate import Viewer
 from mulin.core.people.matching import MatchDoubt
@@ -97,7 +97,7 @@ class _Listed(ABC):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._today = by, now, to_local_date(now)
-        self._reader = Reader(by=by, now=now, community=community, verb=needing.VERB)
+        self._reader = Reader(by=by, now=now, community=community, verb=needing.CARE_PERMISSION)
         self._words = {name: Words(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
         self._rows: list[tuple[Person, Any]] = []
@@ -196,8 +196,8 @@ class HelpersImport(_Listed):
         until = row.parse_field("trained_until", self._today, typed.parse_typed_date, row.text("trained_until"))
         if row.faults or person is None:
             return ""
-        said = Offer(kind, until, capacity, skills, dialects, slots, sex)
-        row.parse_field("trained_until", None, needing.check_offer, person, said, self._today)
+        said = HelperOffer(kind, until, capacity, skills, dialects, slots, sex)
+        row.parse_field("trained_until", None, needing.validate_helper_offer, person, said, self._today)
         before = self._helpers.get(person.pk)
         if before and _same(before, said):
             return "same"
@@ -210,12 +210,12 @@ class HelpersImport(_Listed):
             Helper, Helper.objects.filter(person__in=self._list_affected_person_ids()).values_list("pk", flat=True)
         )
         for person in self._ending:
-            leaving.leave(helper=self._helpers[person.pk], by=self._by, now=self._now)
-        journal.track_created(needing.enlist_many(listed=self._rows, by=self._by, now=self._now))
+            leaving.retire_helper(helper=self._helpers[person.pk], by=self._by, now=self._now)
+        journal.track_created(needing.enlist_helpers(listed=self._rows, by=self._by, now=self._now))
 
 
-def _same(row: Helper, said: Offer) -> bool:
-    codes = (join(said.skills, NEEDS), join(said.dialects, DIALECTS), join(said.slots, SLOTS))
+def _same(row: Helper, said: HelperOffer) -> bool:
+    codes = (join_codes(said.skills, NEEDS), join_codes(said.dialects, DIALECTS), join_codes(said.slots, SLOTS))
     now = (row.kind, row.capacity, row.sex, row.trained_until, row.skills, row.dialects, row.slots)
     return now == (said.kind, said.capacity, said.sex, said.trained_until, *codes)
 
@@ -224,7 +224,7 @@ class HomesImport(_Listed):
     """The importer that records residents' care needs from forms signed at home."""
 
     fields, pair_side = HOMES, "person"
-    coded = MappingProxyType({"needs": NEEDS, "risk": RISKS, "every": RHYTHMS, "tips": TIPS, "slots": SLOTS})
+    coded = MappingProxyType({"needs": NEEDS, "risk": RISKS, "every": VISIT_INTERVALS, "tips": TIPS, "slots": SLOTS})
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
@@ -240,18 +240,18 @@ class HomesImport(_Listed):
         risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
         every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
-        until = self._today + HALF
+        until = self._today + HALF_YEAR
         if row.text("expires_on"):
             until = row.parse_field("expires_on", until, typed.parse_typed_date, row.text("expires_on"))
         row.parse_field("agreed", None, _signed, row.text("agreed"))
         if row.faults or person is None:
             return ""
-        said = Needed(needs, risk, every, until, tips, slots)
+        said = AssessmentInput(needs, risk, every, until, tips, slots)
         before = self._standing.get(person.pk)
-        facts = [join(needs, NEEDS), risk, every, join(tips, TIPS), join(slots, SLOTS)]
+        facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
         if before and before[:-1] == facts and (before[-1] == until or not row.text("expires_on")):
             return "same"
-        row.parse_field("expires_on", None, needing.check_needed, person, said, self._today)
+        row.parse_field("expires_on", None, needing.validate_assessment, person, said, self._today)
         self._queue_row(person, said)
         return "changed" if before else "new"
 
@@ -260,8 +260,10 @@ class HomesImport(_Listed):
         standing = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
         journal.track_changes(Assessment, standing.values_list("pk", flat=True))
         for person in self._ending:
-            leaving.needs_nobody(person=person, by=self._by, now=self._now)
-        journal.track_created(needing.assess_many(listed=self._rows, wording=str(WORDING), by=self._by, now=self._now))
+            leaving.record_help_not_needed(person=person, by=self._by, now=self._now)
+        journal.track_created(
+            needing.record_assessments(listed=self._rows, wording=str(CONSENT_WORDING), by=self._by, now=self._now)
+        )
 
 
 def _signed(text: str) -> None:

@@ -48,8 +48,8 @@ class ContractsImport(BooksListImport):
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
-        self.lists: dict[Books, tuple[assets.Inventory, contracts.Lettings]] = {}
-        self.rows: dict[Books, list[contracts.Written]] = defaultdict(list)
+        self.lists: dict[Books, tuple[assets.AssetIndex, contracts.ContractValidator]] = {}
+        self.rows: dict[Books, list[contracts.ContractWithAssets]] = defaultdict(list)
         self.heads = {code: sheet.head[index] for code, index in mapped.items()}
         ended = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
         self.ended = set(ended.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
@@ -62,7 +62,7 @@ class ContractsImport(BooksListImport):
                 "term", (date.min, date.min), _read_term, row.text("term"), row.text("starts_on")
             )
             if "term" not in row.faults:
-                row.values["term"] = wording.span(first, last)
+                row.values["term"] = wording.format_date_range(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
                     if read_if_filled(row, code, day, self.day) != day:
                         row.faults[code] = _("和“租期”里写的不是同一天。")
@@ -97,7 +97,12 @@ class ContractsImport(BooksListImport):
             ends_on=ends_on,
             signed_on=read_if_filled(row, "signed_on", None, self.day),
             yearly=read_if_filled(
-                row, "yearly", 0, measures.yearly, self.heads.get("yearly", ""), row.text(unit_code("yearly"))
+                row,
+                "yearly",
+                0,
+                measures.parse_yearly_rent,
+                self.heads.get("yearly", ""),
+                row.text(unit_code("yearly")),
             ),
             months=read_if_filled(row, "months", 12, words.months),
             found=read_if_filled(row, "found", "", words.found),
@@ -109,14 +114,14 @@ class ContractsImport(BooksListImport):
     def take(self, row: Row, books: Books) -> str:
         """Validate one contract row and queue it for writing; return its outcome."""
         if books not in self.lists:
-            self.lists[books] = assets.Inventory(books), contracts.Lettings(books, self.today)
+            self.lists[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
         inventory, lettings = self.lists[books]
         let: list[Asset] = row.parse_field(
             "assets", [], _find_assets, row.text("assets"), row.text("asset_names"), inventory
         )
         one = self._build_contract(row)
         through = read_if_filled(row, "paid_through", None, self.day)
-        arrears = read_if_filled(row, "arrears", 0, measures.fen, row.text(unit_code("arrears")))
+        arrears = read_if_filled(row, "arrears", 0, measures.parse_amount_in_fen, row.text(unit_code("arrears")))
         if row.text("ended") and not row.faults:
             self._mark_contract_ended(row, one)
         if row.faults:
@@ -137,13 +142,15 @@ class ContractsImport(BooksListImport):
                 require(same and all(there in lettings.of[a.pk] for a in let), said % {"number": there.thread.number})
                 return "same"
         if one.ground == Contract.Ground.BEFORE and one.starts_on < one.ends_on:
-            one.counts_from = row.parse_field("paid_through", None, contracts.counted_from, one, through, self.today)
+            one.counts_from = row.parse_field(
+                "paid_through", None, contracts.compute_rent_tracking_start, one, through, self.today
+            )
         if arrears and not row.faults:
             require(
                 one.counts_from and one.state != Contract.State.DROPPED,
                 _("有欠租的合同要写清哪天解除，家庭承包不记欠租。"),
             )
-            one.arrears = row.parse_field("arrears", 0, contracts.find_older_arrears, one, arrears, self.today)
+            one.arrears = row.parse_field("arrears", 0, contracts.compute_untracked_arrears, one, arrears, self.today)
             row.values["arrears"] = arrears
         if not row.faults:
             lettings.validate_and_reserve(one, let)
@@ -154,7 +161,7 @@ class ContractsImport(BooksListImport):
     def write(self, journal: Journal) -> None:
         """Save the validated contracts."""
         for books, rows in self.rows.items():
-            journal.track_created(contracts.write(books=books, contracts=rows, by=self.by, now=self.now))
+            journal.track_created(contracts.create_contracts(books=books, contracts=rows, by=self.by, now=self.now))
 
 
 def _read_term(text: str, starts_on: str) -> tuple[date, date]:
@@ -163,7 +170,7 @@ def _read_term(text: str, starts_on: str) -> tuple[date, date]:
     if starts_on and (found := _YEARS.fullmatch(written)):
         first, years = typed.parse_typed_date(starts_on), typed.parse_int(found[1])
         if 0 < years <= contracts.LONGEST_LISTED:
-            return first, rent.last_day(first, years)
+            return first, rent.compute_term_end(first, years)
     beside = _YEARS_BESIDE.fullmatch(written)
     return typed.parse_date_range((beside["before"] or beside["behind"]) if beside else text)
 
@@ -172,11 +179,11 @@ def _read_rise(text: str, head: str) -> tuple[int, int, int]:
     """Parse a rent increase; under a heading with a percent sign a bare 5 means 5%, but 0.05 stays ambiguous."""
     bare = re.search("[%％]", head) and re.fullmatch(r"[1-9]\d?(\.\d+)?", text)
     if "元" in head and "万" not in head and text.isdecimal():
-        return measures.any_rise(f"每年{text}元")
-    return measures.any_rise(f"{text}%" if bare else text)
+        return measures.parse_rent_increase(f"每年{text}元")
+    return measures.parse_rent_increase(f"{text}%" if bare else text)
 
 
-def _find_assets(text: str, names: str, inventory: assets.Inventory) -> list[Asset]:
+def _find_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[Asset]:
     """Find a contract's assets; a name outweighs a row number, which may come from another inventory form."""
     pairs = (
         zip(text.split("\n"), names.split("\n"), strict=True) if text.count("\n") == names.count("\n") else [(text, "")]
@@ -189,7 +196,7 @@ def _find_assets(text: str, names: str, inventory: assets.Inventory) -> list[Ass
     return list(dict.fromkeys(found))
 
 
-def _let(text: str, inventory: assets.Inventory) -> list[Asset]:
+def _let(text: str, inventory: assets.AssetIndex) -> list[Asset]:
     try:
         return [inventory.get_by_code_or_name(collapse_whitespace(text))]  # a name may have a comma in it
     except Refusal:

@@ -98,7 +98,7 @@ class Matching:
     """
 
     def __init__(self, books: Books, rows: list[Listed]) -> None:
-        self.inventory, self.rows = assets.Inventory(books), rows
+        self.inventory, self.rows = assets.AssetIndex(books), rows
         self.numbers = find_row_numbers(row.code for row in rows)
         self._names, self._codes = (
             {build_name_key(row.name) for row in rows},
@@ -291,7 +291,7 @@ class AssetsImport(BooksListImport):
         for books in self.matchings:
             rows, missing = self.rows[books], self.missing.get(books, [])
             journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
-            assets.list_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
+            assets.save_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
             journal.track_created(rows)
 
 
@@ -320,7 +320,12 @@ def _changed(row: Row, known: Asset, given: dict[str, Any]) -> Asset:
 
 def _shown(row: Asset, name: str) -> str:
     value = getattr(row, name)
-    ways: dict[str, Any] = {"area": wording.area, "fen": wording.yuan, "kind": Asset.Kind, "state": Asset.State}
+    ways: dict[str, Any] = {
+        "area": wording.format_area,
+        "fen": wording.format_yuan,
+        "kind": Asset.Kind,
+        "state": Asset.State,
+    }
     shown = ways.get(name)
     said = shown(value) if shown and value else value or ""
     return str(getattr(said, "label", said))

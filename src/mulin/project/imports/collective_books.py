@@ -10,7 +10,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective.models import Books
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.core import typed
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
@@ -60,12 +60,12 @@ class Owners:
             place = self._atlas.find_place_by_name(text) if text else self._community
             found = [one for one in self._all if place and one.place_path.startswith(place.path)]
             if not text and place is None:
-                found = [one for one in self._all if self._by.can(VERB, one.place_path)]
+                found = [one for one in self._all if self._by.can(KEEPER_PERMISSION, one.place_path)]
         if not found:
             raise Wrong("owner", _("这里还没有开始记账。请先在“集体资产”里给这个组织开始记账，名字要写得一样。"))
         if len(found) > 1:
             raise Wrong("owner", _("看不出是哪个组织的。请加一列“所属组织”写上全名，或者在下面选一个村。"))
-        if self._by.ref != SYSTEM.ref and not self._by.can(VERB, found[0].place_path):
+        if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, found[0].place_path):
             raise Wrong("owner", _("%(name)s不归您登记。") % {"name": found[0].group.title})
         return found[0]
 

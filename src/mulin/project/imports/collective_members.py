@@ -152,7 +152,7 @@ class StakesImport(BooksListImport):
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""
-        self.rolls = members.Rolls()
+        self.rolls = members.StakeValidator()
         self.rows: dict[Books, list[Stake]] = defaultdict(list)
         self.payees: dict[Books, dict[str, Stake]] = {}
         self.people: dict[str, list[Person]] = defaultdict(list)
@@ -202,11 +202,11 @@ class StakesImport(BooksListImport):
             payee=bool(row.text(PAID)),
             birth_year=None if person else read_if_filled(row, "birth_year", None, _read_year),
             shares=row.parse_field(
-                "shares", 0, measures.stake, in_unit(row.text("shares"), row.text(unit_code("shares")))
+                "shares", 0, measures.parse_shares, in_unit(row.text("shares"), row.text(unit_code("shares")))
             ),
             starts_on=read_if_filled(row, "starts_on", books.opened_on, self.day),
             why=row.parse_field("why", "", clean_text, row.text("why"), 120) or "成员名册",
-            account="" if kind else row.parse_field("account", "", members.account_number, row.text("account")),
+            account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
         )
 
     def take(self, row: Row, books: Books) -> str:
@@ -215,7 +215,7 @@ class StakesImport(BooksListImport):
         if row.faults:
             return ""
         if books not in self.payees:
-            self.payees[books] = households.find_payees(books)
+            self.payees[books] = households.get_household_payees(books)
         payee = self.payees[books].get(stake.household)
         changed = _("份额或账号和登记的不一样。这两样不能用表格改：请在“成员和份额”里改，本人会得到通知。")
         require(not payee or stake.account in {"", payee.account}, changed)
@@ -241,5 +241,5 @@ class StakesImport(BooksListImport):
     def write(self, journal: Journal) -> None:
         """Save the validated members and their stakes."""
         for books, rows in self.rows.items():
-            members.admit(books=books, rows=rows, by=self.by, now=self.now)
+            members.admit_members(books=books, rows=rows, by=self.by, now=self.now)
             journal.track_created(rows)

@@ -9,7 +9,13 @@ from functools import cached_property
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.facilities import LISTED, Facts, change_facility, close_facility, read_in
+from mulin.apps.nearby.actions.facilities import (
+    SPREADSHEET_KEY,
+    FacilityDetails,
+    close_facility,
+    import_facilities,
+    update_facility,
+)
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import watching
 from mulin.core.people import phone as phones
@@ -86,7 +92,7 @@ class FacilitiesImport:
         self._closing: list[Facility] = []
         self._phones = {row.phone for row in self._known.values()}
         self._new: list[Facility] = []
-        self._changed: list[tuple[Facility, Facts]] = []
+        self._changed: list[tuple[Facility, FacilityDetails]] = []
         self._seen: set[tuple[str, str, str]] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
@@ -137,7 +143,7 @@ class FacilitiesImport:
         if row.text(ENDED) and key in self._closed:
             return "same"
         lon, lat = point or (before.point if before else None) or (None, None)
-        said = Facts(
+        said = FacilityDetails(
             need=need,
             name=name,
             place_path=path,
@@ -154,7 +160,7 @@ class FacilitiesImport:
         if before is None:
             today = to_local_date(self._now)
             ends_on = today - timedelta(days=1) if row.text(ENDED) else None  # its last day: today it is not there
-            self._new.append(Facility(**vars(said), key=LISTED, starts_on=ends_on or today, ends_on=ends_on))
+            self._new.append(Facility(**vars(said), key=SPREADSHEET_KEY, starts_on=ends_on or today, ends_on=ends_on))
             return "new"
         if all(getattr(before, field) == value for field, value in vars(said).items()):
             return "same"
@@ -184,10 +190,10 @@ class FacilitiesImport:
             for facility in self._closing:
                 close_facility(facility=facility, by=self._by, now=self._now)
             for path, rows in new.items():
-                read_in(rows=rows, source=SOURCE, place_path=path, by=self._by, now=self._now)
+                import_facilities(rows=rows, source=SOURCE, place_path=path, by=self._by, now=self._now)
             journal.track_created(self._new)
             for facility, said in self._changed:
-                change_facility(facility=facility, said=said, by=self._by, now=self._now)
+                update_facility(facility=facility, said=said, by=self._by, now=self._now)
 
 
 def _hours(written: OpeningHours | None, before: str) -> str:

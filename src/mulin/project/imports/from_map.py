@@ -15,7 +15,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.positions import place_building
+from mulin.apps.nearby.actions.positions import set_building_position
 from mulin.apps.nearby.queries.map_features import load_current_features
 from mulin.core.fields import TickedKeysField, TokenForm
 from mulin.core.pages import Request, declare_page_access
@@ -110,7 +110,7 @@ def take_buildings(request: Request) -> HttpResponse:
         require(chosen, _("勾的这些已经登记过了。"))
         with transaction.atomic():
             for row, drawn in chosen:
-                place_building(building=row, point=(drawn.lon7, drawn.lat7), by=by, now=timezone.now())
+                set_building_position(building=row, point=(drawn.lon7, drawn.lat7), by=by, now=timezone.now())
 
     said = _("%(house)s · 图上写的是 %(drawn)s")
     rows = [

@@ -25,7 +25,7 @@ from typing import NamedTuple
 from django.db.models import Q
 
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.rules.tickets import leave_out_caller
+from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core import typed
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.models import Place
@@ -104,7 +104,7 @@ class Message:
     @property
     def nameless_words(self) -> str:
         """Return the message's text without the caller's name and phone, as stored for a confidential caller."""
-        return leave_out_caller(self.words, self.name, self.phone)
+        return redact_caller_details(self.words, self.name, self.phone)
 
     @property
     def sure(self) -> bool:

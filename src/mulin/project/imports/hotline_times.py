@@ -43,8 +43,8 @@ def read_deadline(text: str, start: datetime | None) -> datetime | None:
     """Parse a deadline given as a time, a day, or a span such as 5个工作日 from `start`; None if unreadable."""
     text = typed.normalize_input(text).strip()
     if span := _SPAN.fullmatch(text):
-        allowance = clock.Allowance(**{_UNITS.get(span[2], "days"): int(span[1])})
-        return clock.due(start, allowance, load_working_calendar()) if start else None
+        allowance = clock.TimeAllowance(**{_UNITS.get(span[2], "days"): int(span[1])})
+        return clock.add_time_allowance(start, allowance, load_working_calendar()) if start else None
     moment = read_handover(re.sub("(?:之前|以前|前)$", "", text))
     whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
     return end_of_day(moment.date()) if moment and whole_day else moment

@@ -18,7 +18,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.facilities import VERB
+from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
 from mulin.core import jobs
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.coordinates import CoordinateSystem
@@ -201,7 +201,7 @@ def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, m
 def _maps(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
     """Link to a map of the list's first point under each coordinate system, if a base map is available."""
     where = first_point(sheet, mapped)
-    drawn = request.viewer.can_somewhere(VERB) and load_walking_map(timezone.now()) is not None
+    drawn = request.viewer.can_somewhere(MAP_EDIT_PERMISSION) and load_walking_map(timezone.now()) is not None
     return [
         (source, f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': AROUND, 'points': at})}" if drawn else "")
         for source, at in where.items()

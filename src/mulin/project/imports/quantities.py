@@ -46,13 +46,13 @@ def _counted(name: str, show: Callable[[int], str], *words: str) -> Measure:
 MONEY = Measure(
     "money", lambda text, unit: typed.parse_money(text.partition("/")[0], unit), show_sum, tuple(typed.MONEY_UNITS)
 )
-AREA = Measure("area", typed.parse_area, lambda area: wording.area(area) or "0", tuple(typed.AREA_UNITS))
+AREA = Measure("area", typed.parse_area, lambda area: wording.format_area(area) or "0", tuple(typed.AREA_UNITS))
 MEASURES = {
     "fen": MONEY,
     "yearly": MONEY,
     "arrears": MONEY,
     "area": AREA,
-    "shares": _counted("shares", wording.shares, "股", "份"),
+    "shares": _counted("shares", wording.format_shares, "股", "份"),
     "count": _counted("copies", costs.format_hundredths, "册", "本"),
     "capacity": _counted("households", costs.format_hundredths, "户"),
 }

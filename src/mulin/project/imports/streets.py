@@ -66,7 +66,7 @@ def _features(path: Path) -> Iterable[Any]:
     for number, one in enumerate(reach.read_features(path, (*tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
             _say(f"已看 {number} 处")
-        if tags.need_of(one.tags) or tags.is_home(one.tags):
+        if tags.get_need_from_tags(one.tags) or tags.is_residential_building(one.tags):
             yield one
 
 
@@ -74,7 +74,7 @@ def bring_in(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datet
     """Import a map in one transaction; return the counts of roads, new facilities and new buildings."""
     from django.db import transaction  # noqa: PLC0415
 
-    from mulin.apps.nearby.actions.ways import read_ways  # noqa: PLC0415
+    from mulin.apps.nearby.actions.ways import save_walking_network  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
 
@@ -82,7 +82,7 @@ def bring_in(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datet
     with transaction.atomic():
         place = find_subdistrict() or _street(args, now)
         houses = _houses([one for one in found if "building" in one.tags], now)
-        survey = read_ways(raw=raw, source=source, credit=CREDIT, place=place, by=SYSTEM, now=now)
+        survey = save_walking_network(raw=raw, source=source, credit=CREDIT, place=place, by=SYSTEM, now=now)
         places = _facilities(found, source, now)
     return survey.ways, places, houses
 
@@ -121,7 +121,7 @@ def _houses(found: list[Any], now: datetime) -> int:
     homes, count = list(list_communities()), defaultdict[str, int](int)
     rows = []
     for one in found:
-        if not tags.is_home(one.tags):
+        if not tags.is_residential_building(one.tags):
             continue
         home = _near(homes, one.lon7, one.lat7)
         count[home.path] += 1
@@ -140,7 +140,7 @@ def _houses(found: list[Any], now: datetime) -> int:
 
 
 def _facilities(found: list[Any], source: str, now: datetime) -> int:
-    from mulin.apps.nearby.actions.facilities import read_in  # noqa: PLC0415
+    from mulin.apps.nearby.actions.facilities import import_facilities  # noqa: PLC0415
     from mulin.apps.nearby.rules import tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.models import Facility, Need  # noqa: PLC0415
@@ -150,7 +150,7 @@ def _facilities(found: list[Any], source: str, now: datetime) -> int:
     homes, called = list(list_communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     rows = defaultdict[str, list[Facility]](list)
     for one in found:
-        need = tags.need_of(one.tags)
+        need = tags.get_need_from_tags(one.tags)
         if need not in called:
             continue
         home = _near(homes, one.lon7, one.lat7)
@@ -163,11 +163,13 @@ def _facilities(found: list[Any], source: str, now: datetime) -> int:
                 lat_e7=one.lat7,
                 lon_e7=one.lon7,
                 phone=one.tags.get("phone", "")[:40],
-                hours=tags.hours_of(one.tags)[:200],
-                step_free=tags.step_free_of(one.tags),
+                hours=tags.get_hours_from_tags(one.tags)[:200],
+                step_free=tags.get_step_free_from_tags(one.tags),
                 key=f"osm:{one.kind}/{one.osm_id}",
                 source=source[:200],
                 starts_on=to_local_date(now),
             )
         )
-    return sum(read_in(rows=some, source=source, place_path=path, by=SYSTEM, now=now) for path, some in rows.items())
+    return sum(
+        import_facilities(rows=some, source=source, place_path=path, by=SYSTEM, now=now) for path, some in rows.items()
+    )

@@ -10,12 +10,12 @@ from typing import Any
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.actions.mistaken import remove_listed, restore_listed
+from mulin.apps.care.actions.mistaken import delete_imported_rows, restore_imported_row
 from mulin.apps.collective.actions import assets, contracts, members
 from mulin.apps.collective.models import Asset, Books, Contract
-from mulin.apps.nearby.actions.facilities import Facts, change_facility, close_facility, reopen_facility
+from mulin.apps.nearby.actions.facilities import FacilityDetails, close_facility, reopen_facility, update_facility
 from mulin.apps.sharing.actions import cataloguing
-from mulin.apps.voice.actions.mistaken import entered_by_mistake
+from mulin.apps.voice.actions.mistaken import void_mistaken_voice
 from mulin.apps.voice.models import Voice
 from mulin.core.access.actions import revoke_role
 from mulin.core.access.actions.logins import discard_unused_login, enable_login
@@ -105,24 +105,24 @@ def _facilities(rows: Sequence[Facility], by: Viewer, now: datetime) -> dict[int
 
 
 def _facility(row: Facility, old: Values, by: Viewer, now: datetime) -> None:
-    was = {one.name: old.get(one.name, getattr(row, one.name)) for one in fields(Facts)}
-    change_facility(facility=row, said=Facts(**was), by=by, now=now)
+    was = {one.name: old.get(one.name, getattr(row, one.name)) for one in fields(FacilityDetails)}
+    update_facility(facility=row, said=FacilityDetails(**was), by=by, now=now)
     if "ends_on" in old:
         reopen_facility(facility=row, by=by, now=now)
 
 
 def _listed(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    return remove_listed(rows=rows, by=by, now=now, but=OWN)
+    return delete_imported_rows(rows=rows, by=by, now=now, but=OWN)
 
 
 def _one_listed(row: Any, old: Values, by: Viewer, now: datetime) -> None:
-    restore_listed(row=row, values=old, by=by, now=now)
+    restore_imported_row(row=row, values=old, by=by, now=now)
 
 
 def _voice(row: Voice, *, by: Viewer, now: datetime) -> None:
     """Mark an imported report as entered by mistake; it keeps its number, and stays if anything depends on it."""
     if row.state != Voice.State.MISTAKE:
-        entered_by_mistake(number=row.thread.number, by=by, now=now)
+        void_mistaken_voice(number=row.thread.number, by=by, now=now)
 
 
 def _of_books(remove: Callable[..., Sequence[Any]], why: str | Promise) -> Callable[..., dict[int, str]]:
@@ -139,20 +139,20 @@ def _of_books(remove: Callable[..., Sequence[Any]], why: str | Promise) -> Calla
 def _asset(row: Asset, old: Values, by: Viewer, now: datetime) -> None:
     for name, value in old.items():
         setattr(row, name, value)
-    assets.list_assets(books=row.books, rows=[row], by=by, now=now)
+    assets.save_assets(books=row.books, rows=[row], by=by, now=now)
 
 
 def _contract(row: Contract, *, by: Viewer, now: datetime) -> None:
     """Mark an imported contract as dropped; it keeps its number."""
-    contracts.drop(contract=row, why="导入有误，撤销了", by=by, now=now)
+    contracts.void_contract(contract=row, why="导入有误，撤销了", by=by, now=now)
 
 
 def _copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    return cataloguing.remove_copies(copies=rows, by=by, now=now)
+    return cataloguing.delete_imported_copies(copies=rows, by=by, now=now)
 
 
 def _copy(row: Any, old: Values, by: Viewer, now: datetime) -> None:
-    cataloguing.change_copy(copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now)
+    cataloguing.update_copy(copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now)
 
 
 def _login(row: Any, old: Values, by: Viewer, now: datetime) -> None:
@@ -162,7 +162,7 @@ def _login(row: Any, old: Values, by: Viewer, now: datetime) -> None:
 
 
 def _items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> dict[int, str]:
-    return cataloguing.remove_items(items=rows)
+    return cataloguing.delete_imported_items(items=rows)
 
 
 def _each(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
@@ -202,9 +202,9 @@ WAYS = {
     "sharing.Copy": Way(_copies, _copy),
     "sharing.Item": Way(_items, _never),
     "voice.Voice": Way(_each(_voice), _never),
-    "collective.Asset": Way(_of_books(assets.remove, _("已经有合同")), _asset),
+    "collective.Asset": Way(_of_books(assets.undo_asset_import, _("已经有合同")), _asset),
     "collective.Contract": Way(_each(_contract), _never),
-    "collective.Stake": Way(_of_books(members.remove, _("已经公示过或者分过钱")), _never),
+    "collective.Stake": Way(_of_books(members.delete_mistaken_stakes, _("已经公示过或者分过钱")), _never),
 }
 USED: dict[str, str | Promise] = {
     "access.Card": _("已经领了邻里卡"),

@@ -12,11 +12,11 @@ from itertools import takewhile
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import intake
-from mulin.apps.voice.actions.imported import close_imported
+from mulin.apps.voice.actions.imported import close_imported_voice
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.whereabouts import NOWHERE, Where
+from mulin.apps.voice.actions.whereabouts import NOWHERE, ProblemLocation
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.categories import filed_under
+from mulin.apps.voice.queries.categories import match_hotline_category
 from mulin.core import typed
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
@@ -181,7 +181,7 @@ class VoicesImport:
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
         heard = moment(day, time, twenty_four=self._twenty_four)
-        intake.clean_moment(heard, self._now)
+        intake.clean_heard_time(heard, self._now)
         return heard
 
     def _number_identical_row(self, row: Row) -> int:
@@ -223,7 +223,7 @@ class VoicesImport:
         name, phone = Speaker(name=row.text("user"), phone=number).called()
         one = Message(row.line, text, place, where, heard, name, phone, row.text("id") or row.text("number"))
         one = replace(one, spotted=bool(row.text("where")), home=row.text("door"))
-        one = replace(one, category=filed_under(row.text("category")))
+        one = replace(one, category=match_hotline_category(row.text("category")))
         one = one if one.sure or one.numbered else replace(one, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
         one = self._add_ticket_details(replace(one, closed=row.text(ENDED), reply=reply), row)
@@ -269,9 +269,9 @@ class VoicesImport:
 
     def _record_voice(self, one: Message) -> Voice:
         known = one.place if one.place.path != get_community_path(one.place.path) else None
-        spotted = Where(one.where, known, for_unit=True)  # a hotline asks it for whoever goes there
+        spotted = ProblemLocation(one.where, known, for_unit=True)  # a hotline asks it for whoever goes there
         speaker = Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else "")
-        voice = intake.record(
+        voice = intake.record_voice(
             by=self._by,
             now=self._now,
             # A confidential caller's name and phone number are removed from the text as well.
@@ -290,7 +290,7 @@ class VoicesImport:
             source_key=one.key,
         ).voice
         if one.closed:
-            close_imported(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)
+            close_imported_voice(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)
         return voice
 
 

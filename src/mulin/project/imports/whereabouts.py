@@ -6,9 +6,9 @@ import re
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.whereabouts import LONGEST
-from mulin.apps.voice.queries.locating import spot_named
-from mulin.apps.voice.rules.words import fitting
+from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH
+from mulin.apps.voice.queries.locating import find_place_by_description
+from mulin.apps.voice.rules.words import clean_limited_text
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
@@ -51,10 +51,10 @@ class Whereabouts:
         door = self._doors.get(asked)
         for column, text in (("where", spot), ("door", home)):
             try:
-                fitting(text, LONGEST)
+                clean_limited_text(text, MAX_LOCATION_LENGTH)
             except Refusal as refusal:
                 raise Wrong(column, str(refusal)) from refusal
-        return door or community, fitting(said if spot or door is None else "", LONGEST)
+        return door or community, clean_limited_text(said if spot or door is None else "", MAX_LOCATION_LENGTH)
 
     def _get_community_by_name(self, named: str) -> Place:
         """Return a community by name, allowing the sub-district's name before it or its committee's after it.
@@ -91,7 +91,7 @@ class Whereabouts:
         rest = text
         for name in (self._street, community.name, _short(community)):
             rest = (rest.partition(name)[2] or rest) if name else rest
-        return spot_named(community.path, text) or spot_named(community.path, rest)
+        return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
 
 
 def _is_named(name: str, text: str) -> bool:

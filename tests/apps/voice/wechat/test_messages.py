@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake, matters, whereabouts
 from mulin.apps.voice.models import Correction, Voice, WeChatLink, WeChatMessage
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import alike
+from mulin.apps.voice.queries.alike import find_similar_items
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.notifications.models import Wish
@@ -84,7 +84,9 @@ def test_what_follows_at_once_is_added_until_she_or_the_worker_moves_on(world):
     phone.write("另外，井盖松了")
     wait(6)
     phone.write("树倒了")
-    intake.answer(number=Voice.objects.latest("pk").thread.number, text="扶好了", by=world.clerk, now=timezone.now())
+    intake.answer_voice_directly(
+        number=Voice.objects.latest("pk").thread.number, text="扶好了", by=world.clerk, now=timezone.now()
+    )
     phone.write("又倒了")
     assert (Voice.objects.count(), list_added()) == (4, ["在三号门"])
 
@@ -197,10 +199,12 @@ def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api)
 def test_files_of_different_senders_are_not_taken_for_the_same_words(world):
     for letter, kind in zip("ABCD", ["image", "image", "voice", "voice"], strict=True):
         Phone(letter).send(kind, "one")
-    assert voices.fold_same_words(voices.waiting(world.clerk)).count() == 4
+    assert voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk)).count() == 4
     first = Voice.objects.earliest("pk")
     number = first.thread.number
-    assert alike(first.words.text, viewer=world.clerk, path="BG/", now=timezone.now(), without=number) == []
+    assert (
+        find_similar_items(first.words.text, viewer=world.clerk, path="BG/", now=timezone.now(), without=number) == []
+    )
 
 
 def test_the_office_hands_on_a_report_without_a_community(world):
@@ -209,7 +213,9 @@ def test_the_office_hands_on_a_report_without_a_community(world):
     number = Voice.objects.get().thread.number
     with pytest.raises(Refusal, match="请先转给所在的社区或村"):
         matters.open_matter(number=number, by=world.clerk, now=timezone.now(), **wording)
-    whereabouts.hand_to(number=number, community=world.gh, text="", by=world.clerk, now=timezone.now())
+    whereabouts.transfer_voice_to_community(
+        number=number, community=world.gh, text="", by=world.clerk, now=timezone.now()
+    )
     assert matters.open_matter(number=number, by=world.worker, now=timezone.now(), **wording).holder == world.committee
 
 
@@ -217,7 +223,7 @@ def test_the_office_hands_on_a_report_without_a_community(world):
 def test_nothing_is_fetched_for_a_withdrawn_report(world, api, forget):
     api.media["one"] = photo()
     Phone().send("image", "one")
-    intake.withdraw(number=Voice.objects.get().thread.number, by=world.clerk, now=timezone.now(), forget=forget)
+    intake.withdraw_voice(number=Voice.objects.get().thread.number, by=world.clerk, now=timezone.now(), forget=forget)
     work()
     assert (api.asked, list_added(), WeChatLink.objects.exists()) == ([], [], not forget)
 

@@ -54,7 +54,7 @@ def slip(world):
         "place": world.door,
         "speaker": intake.Speaker(person=world.wang),
     }
-    return intake.record(by=world.worker, now=timezone.now(), **said)
+    return intake.record_voice(by=world.worker, now=timezone.now(), **said)
 
 
 @pytest.fixture
@@ -113,7 +113,7 @@ def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
     phone.sign_in(api)
     assert (opens(phone, slip), is_in(phone)) == (True, False)
     later = timezone.now() + timedelta(minutes=1)
-    slips.print_slips(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
+    slips.issue_receipts_for_printing(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
     phone.sign_in(api)
     assert not opens(phone, slip)
     thief.link(api)

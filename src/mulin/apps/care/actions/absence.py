@@ -8,38 +8,40 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices, visits
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.actions.pairing import close, held
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.pairing import close_pair, lock_pair
 from mulin.apps.care.models import OPEN, Helper, Pair, Visit
-from mulin.apps.care.queries.stand_ins import candidates
+from mulin.apps.care.queries.stand_ins import list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.refusals import require
 
-LONGEST = timedelta(days=183)
+MAX_ABSENCE = timedelta(days=183)
 
 
-def _held(helper: Helper, by: Viewer) -> Helper:
+def _lock_helper(helper: Helper, by: Viewer) -> Helper:
     """Lock a helper's row; the actor must be that helper or a care worker of the place."""
     if by.person != str(helper.person.uuid):
-        require_permission_at(by, VERB, helper.person.place_path)
+        require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
     return Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
 
 
-def go_away(*, helper: Helper, first_on: date, last_on: date, by: Viewer, now: datetime) -> Helper:
+def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: Viewer, now: datetime) -> Helper:
     """Record or change a helper's absence, cancel the visits in it and notify the households.
 
     A stand-in keeps only the days already agreed to.
     """
     today = to_local_date(now)
     with transaction.atomic():
-        row = _held(helper, by)
+        row = _lock_helper(helper, by)
         require(row.left_at is None, _("已经不做帮扶人了。"))
         require(first_on <= last_on, _("结束的日子比开始还早，请核对。"))
-        require(today <= last_on <= today + LONGEST, _("请假的最后一天要在今天起的半年以内。更久的，请告诉社区换人。"))
-        require(first_on >= today - LONGEST, _("请假开始的日子太早了，请核对年份。"))
+        require(
+            today <= last_on <= today + MAX_ABSENCE, _("请假的最后一天要在今天起的半年以内。更久的，请告诉社区换人。")
+        )
+        require(first_on >= today - MAX_ABSENCE, _("请假开始的日子太早了，请核对年份。"))
         if (row.away_from, row.away_until) == (first_on, last_on):
             return row
         changed = row.away_until is not None and row.away_until >= today
@@ -49,50 +51,50 @@ def go_away(*, helper: Helper, first_on: date, last_on: date, by: Viewer, now: d
         for visit in ahead.filter(
             pair__helper=row, ends_at__gt=start_of_day(first_on), starts_at__lt=end_of_day(last_on)
         ):
-            visits.cancel(visit=visit, by=SYSTEM, now=now)
+            visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
         for cover in Pair.objects.filter(covers__helper=row, state__in=OPEN):
-            _shorten(cover, first_on, last_on, now)
+            _shorten_stand_in(cover, first_on, last_on, now)
         for pair in row.pairs.filter(state__in=OPEN):
             if pair.first_on and pair.last_on:
                 if pair.first_on <= last_on and first_on <= pair.last_on:  # she was to stand in herself
-                    close(pair, Pair.End.COVERED, now)
+                    close_pair(pair, Pair.End.COVERED, now)
             elif pair.state == Pair.State.ACTIVE:
-                notices.away(pair, now, changed=changed)
+                notices.notify_helper_absence(pair, now, changed=changed)
     return row
 
 
-def _shorten(cover: Pair, first: date, last: date, now: datetime) -> None:
+def _shorten_stand_in(cover: Pair, first: date, last: date, now: datetime) -> None:
     """Cut a stand-in's period down to the given days, or end it if no day is left."""
     first, last = max(cover.first_on or first, first), min(cover.last_on or last, last)
     if first > last:
-        close(cover, Pair.End.COVERED, now)
+        close_pair(cover, Pair.End.COVERED, now)
     elif (first, last) != (cover.first_on, cover.last_on):
         cover.first_on, cover.last_on = first, last
         cover.next_due = cover.next_due and max(cover.next_due, first)
         cover.save(update_fields=["first_on", "last_on", "next_due"])
         for visit in cover.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
             if not cover.includes(to_local_date(visit.starts_at)):
-                visits.cancel(visit=visit, by=SYSTEM, now=now)
+                visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
         if cover.began_at:
-            notices.outdated([cover], now)
-            notices.begun([cover], now)
+            notices.withdraw_pending_notices([cover], now)
+            notices.notify_pairs_begun([cover], now)
 
 
-def stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, extra: bool = False) -> Pair:
+def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, extra: bool = False) -> Pair:
     """Ask another helper to cover a pair during its helper's absence; both sides must agree, as for any pair.
 
     With `extra`, a helper at full capacity is asked to take one more household, for these days only.
     """
     today = to_local_date(now)
     with transaction.atomic():
-        row = held(pair)
-        gate.require_permission(by, VERB, row)
+        row = lock_pair(pair)
+        gate.require_permission(by, CARE_PERMISSION, row)
         first, last = max(row.helper.away_from or today, today), row.helper.away_until
         regular = row.state == Pair.State.ACTIVE and row.last_on is None
         require(regular and last and first <= last, _("这一对的帮扶人没有请假，不用替班。"))
         require(not row.stand_ins.filter(state__in=OPEN).exists(), _("已经请了人替班。要换人，请先结束那一位的。"))
         helper = Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
-        able = {one.helper.pk: one for one in candidates(row, now) if extra or not one.full}
+        able = {one.helper.pk: one for one in list_stand_in_candidates(row, now) if extra or not one.full}
         require(helper.pk in able, _("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
         if able[helper.pk].full:
             # Temporary: ending a pair marked as extra lowers the capacity again.
@@ -111,29 +113,29 @@ def stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, extra: bo
         )
 
 
-def come_back(*, helper: Helper, by: Viewer, now: datetime) -> None:
+def cancel_helper_absence(*, helper: Helper, by: Viewer, now: datetime) -> None:
     """End a helper's absence early, or cancel one that has not begun."""
     with transaction.atomic():
-        _back(_held(helper, by), now)
+        _end_absence(_lock_helper(helper, by), now)
 
 
-def _back(row: Helper, now: datetime) -> None:
+def _end_absence(row: Helper, now: datetime) -> None:
     """Clear a helper's absence, end the stand-ins and tell both sides that the pairs go on."""
     if not Helper.objects.filter(pk=row.pk, away_until__isnull=False).update(away_from=None, away_until=None):
         return
     row.away_from = row.away_until = None
     for cover in Pair.objects.filter(covers__helper=row, covers__state=Pair.State.ACTIVE, state__in=OPEN):
-        close(cover, Pair.End.COVERED, now)
+        close_pair(cover, Pair.End.COVERED, now)
     for pair in row.pairs.filter(state=Pair.State.ACTIVE, last_on=None):
-        notices.resumed(pair, now)
+        notices.notify_pair_resumed(pair, now)
 
 
-def end_due(*, now: datetime) -> None:
+def end_expired_absences(*, now: datetime) -> None:
     """End the helper absences and stand-ins whose last day has passed. Run by the scheduler."""
     today = to_local_date(now)
     for helper in Helper.objects.filter(away_until__lt=today):
         with transaction.atomic():
-            _back(helper, now)
+            _end_absence(helper, now)
     for cover in Pair.objects.filter(state__in=OPEN, last_on__lt=today):
         with transaction.atomic():
-            close(cover, Pair.End.COVERED, now)
+            close_pair(cover, Pair.End.COVERED, now)

@@ -14,16 +14,16 @@ from mulin.core.places.queries import get_community_path
 
 KIND = "care"
 TITLE = gettext_noop("结对帮扶")
-FEWEST = 10  # households: of fewer no figure is public
+MIN_PUBLIC_COUNT = 10  # households: of fewer no figure is public
 
 
-def public(count: int) -> int:
+def suppress_small_count(count: int) -> int:
     """Return a household count for publication: 0 if it is so small that it could identify people."""
-    return count if count >= FEWEST else 0
+    return count if count >= MIN_PUBLIC_COUNT else 0
 
 
 @contextmanager
-def acting(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
+def care_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a register transaction on the care thread of the community that contains a place path."""
     with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
         yield acts

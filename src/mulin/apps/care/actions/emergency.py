@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.acts import KIND, acting
+from mulin.apps.care.actions.acts import KIND, care_transaction
 from mulin.apps.care.models import Emergency
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
@@ -36,7 +36,7 @@ TRUST, EMERGENCY = "care.trust", "care.confirm"
 TRUSTED = [role.code for role in ROLES.values() if TRUST in role.verbs]
 
 
-def break_glass(*, person: Person, reason: str, by: Viewer, now: datetime) -> Emergency:
+def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datetime) -> Emergency:
     """Give a worker from another place one day's access to a resident's address, telephone and needs.
 
     The public register records that it happened, and why. The community's trusted reviewer is telephoned and
@@ -45,7 +45,7 @@ def break_glass(*, person: Person, reason: str, by: Viewer, now: datetime) -> Em
     if not by.can_somewhere(EMERGENCY):
         raise Http404
     require(reason in Emergency.Reason.values, _("请选是什么急事。"))
-    with acting(person.place_path, by=by, now=now) as acts:
+    with care_transaction(person.place_path, by=by, now=now) as acts:
         row = Emergency.objects.create(
             person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + OPEN_FOR
         )
@@ -62,7 +62,7 @@ def break_glass(*, person: Person, reason: str, by: Viewer, now: datetime) -> Em
     return row
 
 
-def look_at(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
+def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
     """Record that a second person has reviewed the reason for an emergency access."""
     place_path = emergency.person.place_path
     require_permission_at(by, TRUST, place_path)
@@ -76,7 +76,7 @@ def look_at(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
                 notifications.close_pending_notifications(number=number, by=by, now=now)
 
 
-def second(numbers: Iterable[str]) -> dict[str, Contact]:
+def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the current reviewer of emergency access to telephone, for each care thread number."""
     found = {}
     for thread in Thread.objects.filter(kind=KIND, number__in=list(numbers)):

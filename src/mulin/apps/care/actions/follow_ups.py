@@ -9,12 +9,12 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
 from mulin.apps.care.policies import TRUST
-from mulin.apps.care.rules.codes import DANGER, NOT_MET, SAY_MORE
-from mulin.apps.care.rules.people import among, identity
+from mulin.apps.care.rules.codes import DANGER, FOLLOW_UP_OUTCOMES, NOT_MET
+from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
 from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
@@ -26,93 +26,105 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
 Kind, Result = FollowUp.Kind, FollowUp.Result
-AFTER = dict.fromkeys(SAY_MORE, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
+KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
 
 
-def involved(row: FollowUp, by: Viewer) -> bool:
+def is_involved_in_follow_up(row: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
     visit = row.visit
     vouched = (visit.began_by, visit.recorder) if visit and row.kind == Kind.DENIED else ()
-    return among(by, row.pair.person.uuid, row.pair.helper.person.uuid, *vouched)
+    return is_actor_among(by, row.pair.person.uuid, row.pair.helper.person.uuid, *vouched)
 
 
-def _list_colleagues(row: FollowUp, verb: str) -> list[Login]:
+def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
     """Return the uninvolved workers who hold a permission at the resident's place, nearest first."""
     today, roles = to_local_date(row.raised_at), [role.code for role in ROLES.values() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
         role__in=roles, place__path__in=list_path_prefixes(row.pair.person.place_path), login__is_active=True
     )
     logins = [grant.login for grant in grants.select_related("login").order_by("-place__path", "pk")]
-    return [one for one in logins if not involved(row, build_login_viewer(one, today=today, powers=False))]
+    return [
+        one for one in logins if not is_involved_in_follow_up(row, build_login_viewer(one, today=today, powers=False))
+    ]
 
 
-def _owner(row: FollowUp) -> Login | None:
+def _choose_assignee(row: FollowUp) -> Login | None:
     """Return the worker who assessed the household if still working there, else the nearest colleague."""
     assessors = Assessment.objects.filter(person=row.pair.person).order_by("pk").values_list("assessed_by", flat=True)
     assessor = assessors.last()
-    return min(_list_colleagues(row, VERB), key=lambda login: f"login:{login.uuid}" != assessor, default=None)
+    return min(
+        _list_uninvolved_workers(row, CARE_PERMISSION),
+        key=lambda login: f"login:{login.uuid}" != assessor,
+        default=None,
+    )
 
 
 def find_superior(row: FollowUp, by: Viewer) -> Login | None:
     """Return whom to escalate a follow-up to: the community's secretary, or failing or after that, the office."""
-    heads = _list_colleagues(row, TRUST)
+    heads = _list_uninvolved_workers(row, TRUST)
     passed = [index for index, one in enumerate(heads) if one == row.owner or by.ref == f"login:{one.uuid}"]
     return next(iter(heads[max(passed, default=-1) + 1 :]), heads[-1] if heads else row.owner)
 
 
-def start(kind: str, pair: Pair, now: datetime, visit: Visit | None = None, owner: Login | None = None) -> FollowUp:
+def create_follow_up(
+    kind: str, pair: Pair, now: datetime, visit: Visit | None = None, owner: Login | None = None
+) -> FollowUp:
     """Create a follow-up and assign it to a worker, in the caller's transaction."""
     row = FollowUp(kind=kind, pair=pair, visit=visit, raised_at=now)
-    row.owner = owner or _owner(row)
+    row.owner = owner or _choose_assignee(row)
     row.save()
     return row
 
 
-def after(visit: Visit, now: datetime) -> None:
+def create_follow_up_for_outcome(visit: Visit, now: datetime) -> None:
     """Create the follow-up that a visit's outcome calls for, if any."""
-    if visit.outcome in AFTER:
-        start(AFTER[visit.outcome], visit.pair, now, visit)
+    if visit.outcome in KIND_BY_OUTCOME:
+        create_follow_up(KIND_BY_OUTCOME[visit.outcome], visit.pair, now, visit)
 
 
-def drop(rows: QuerySet[FollowUp], now: datetime) -> int:
+def close_moot_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
     """Close follow-ups whose cause no longer exists and return how many were still open."""
     return rows.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
 
 
-def _held(row: FollowUp, by: Viewer) -> FollowUp:
+def _lock_open_follow_up(row: FollowUp, by: Viewer) -> FollowUp:
     held = lock_row_or_404(FollowUp, "pair__person", "pair__helper__person", "visit", pk=row.pk)
-    gate.require_permission(by, VERB, held)
+    gate.require_permission(by, CARE_PERMISSION, held)
     require(held.done_at is None, _("这件事已经有人办完了。"))
-    require(not involved(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))
+    require(not is_involved_in_follow_up(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))
     return held
 
 
-def take_over(*, row: FollowUp, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
     """Reassign an open follow-up to the acting worker."""
     with transaction.atomic():
-        row = _held(row, by)
+        row = _lock_open_follow_up(row, by)
         row.owner = Login.objects.get(uuid=by.ref.partition(":")[2])
         row.save(update_fields=["owner"])
 
 
-def close(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+def close_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
     """Lock a follow-up and store its result, in the caller's transaction."""
-    row = _held(row, by)
-    row.done_at, row.done_by, row.result = now, identity(by), result
+    row = _lock_open_follow_up(row, by)
+    row.done_at, row.done_by, row.result = now, get_actor_uuid(by), result
     row.save(update_fields=["done_at", "done_by", "result"])
-    if row.visit and row.kind in {*AFTER.values(), Kind.MISSING} and result not in {Result.MISSING, Result.ESCALATED}:
+    if (
+        row.visit
+        and row.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
+        and result not in {Result.MISSING, Result.ESCALATED}
+    ):
         Visit.objects.filter(pk=row.visit.pk).update(asked_at=now)
     return row
 
 
-def finish(*, row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
     """Record a follow-up's result and tell the helper who reported the problem that it was dealt with."""
     with transaction.atomic():
-        row = _held(row, by)
+        row = _lock_open_follow_up(row, by)
         require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
-        row = close(row, result, by, now)
+        row = close_follow_up(row, result, by, now)
         if row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE:
-            notices.said(row.pair, by, now)
+            notices.record_told_in_person(row.pair, by, now)
         elif row.visit is not None and row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}:
-            notices.followed_up(row.visit, now)
+            notices.notify_follow_up_done(row.visit, now)
     return row

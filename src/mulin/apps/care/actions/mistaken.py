@@ -8,20 +8,22 @@ from typing import Any
 
 from django.db import transaction
 
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.models import Assessment, Helper
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.used import find_referenced_rows
 
-Listed = Helper | Assessment | Consent
+ImportedRow = Helper | Assessment | Consent
 
 
-def remove_listed(*, rows: Sequence[Listed], by: Viewer, now: datetime, but: Collection[str] = ()) -> dict[int, str]:  # noqa: ARG001
+def delete_imported_rows(
+    *, rows: Sequence[ImportedRow], by: Viewer, now: datetime, but: Collection[str] = ()
+) -> dict[int, str]:  # noqa: ARG001
     """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each."""
     for path in {row.person.place_path for row in rows}:
-        require_permission_at(by, VERB, path)
+        require_permission_at(by, CARE_PERMISSION, path)
     with transaction.atomic():
         stay = find_referenced_rows(rows, but=but)
         gone = [row.pk for row in rows if row.pk not in stay]
@@ -30,9 +32,9 @@ def remove_listed(*, rows: Sequence[Listed], by: Viewer, now: datetime, but: Col
     return stay
 
 
-def restore_listed(*, row: Listed, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def restore_imported_row(*, row: ImportedRow, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Restore a row's columns to the values they had before an import."""
-    require_permission_at(by, VERB, row.person.place_path)
+    require_permission_at(by, CARE_PERMISSION, row.person.place_path)
     for column, value in values.items():
         setattr(row, column, value)
     row.save(update_fields=list(values))

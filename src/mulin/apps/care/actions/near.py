@@ -8,7 +8,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import faces
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.models import Ask, Contact
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -19,7 +19,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 
-def name_contact(
+def appoint_contact(
     *,
     place: Place,
     role: str,
@@ -32,14 +32,14 @@ def name_contact(
     agreed: bool = False,
 ) -> Contact:
     """Appoint the contact for every household of a place, replacing the previous one in that role."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, CARE_PERMISSION, place.path)
     require(role in Contact.Role.values and name.strip() and phone.strip(), _("请写姓名和电话：居民要找得到人。"))
     today = to_local_date(now)
     with transaction.atomic():
         # Lock the place, so that two simultaneous appointments cannot both stay current.
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
         for before in Contact.objects.filter(place=place, role=role, ends_on=None).select_related("photo"):
-            end_contact(contact=before, by=by, now=now)
+            end_contact_appointment(contact=before, by=by, now=now)
         row = Contact.objects.create(
             place=place,
             place_path=place.path,
@@ -51,21 +51,21 @@ def name_contact(
             set_by=by.ref,
         )
         if photo:
-            faces.show(row=row, photo=photo, agreed=agreed, by=by, now=now)
+            faces.set_portrait(row=row, photo=photo, agreed=agreed, by=by, now=now)
     return row
 
 
-def drop_photo(*, contact: Contact, by: Viewer, now: datetime) -> None:
+def delete_contact_photo(*, contact: Contact, by: Viewer, now: datetime) -> None:
     """Delete a contact's photo and its file when the contact no longer wants it shown."""
-    require_permission_at(by, VERB, contact.place_path)
-    faces.drop(row=contact, by=by, now=now)
+    require_permission_at(by, CARE_PERMISSION, contact.place_path)
+    faces.delete_portrait(row=contact, by=by, now=now)
 
 
-def end_contact(*, contact: Contact, by: Viewer, now: datetime) -> None:
+def end_contact_appointment(*, contact: Contact, by: Viewer, now: datetime) -> None:
     """End a contact's appointment for a place and delete the photo."""
-    require_permission_at(by, VERB, contact.place_path)
+    require_permission_at(by, CARE_PERMISSION, contact.place_path)
     with transaction.atomic():
-        drop_photo(contact=contact, by=by, now=now)
+        delete_contact_photo(contact=contact, by=by, now=now)
         Contact.objects.filter(pk=contact.pk, ends_on=None).update(ends_on=to_local_date(now))
 
 
@@ -77,10 +77,10 @@ def _store_grid_contact(worker: Contact) -> Contact:
     return Contact.objects.filter(**known).order_by("pk").first() or Contact.objects.create(**known, **at, **days)
 
 
-def ask(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
+def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
     """Record a resident's request to be contacted; repeating an open request changes nothing."""
     if by.person != str(person.uuid):
-        require_permission_at(by, VERB, person.place_path)
+        require_permission_at(by, CARE_PERMISSION, person.place_path)
     theirs = contact.ends_on is None and person.place_path.startswith(contact.place_path)
     require(theirs, _("这一位不管您这个门牌了，请看看现在是谁。"))
     if contact.pk is None:
@@ -88,7 +88,7 @@ def ask(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
     return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]
 
 
-def answered(*, asked: Ask, by: Viewer, now: datetime) -> None:
+def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime) -> None:
     """Record that somebody got in touch with the resident who asked for contact."""
-    gate.require_permission(by, VERB, asked)
+    gate.require_permission(by, CARE_PERMISSION, asked)
     Ask.objects.filter(pk=asked.pk, answered_at=None).update(answered_at=now, answered_by=by.ref)

@@ -41,35 +41,35 @@ TO_HELPER = DateWordingStyle(
 )
 
 
-def about(row: Pair | Visit) -> str:
+def build_notice_reference(row: Pair | Visit) -> str:
     """Return the reference under which notifications about a pair or a visit are filed."""
     return personal.format_arrangement_reference("BF", row.uuid)
 
 
-def _names(pair: Pair) -> dict[str, str]:
+def _get_pair_names(pair: Pair) -> dict[str, str]:
     return {"helper": pair.helper.person.name, "name": pair.person.name}
 
 
-def _facts(visit: Visit) -> dict[str, str]:
+def _get_visit_placeholders(visit: Visit) -> dict[str, str]:
     at = visit.starts_at
-    return _names(visit.pair) | {"when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"}
+    return _get_pair_names(visit.pair) | {"when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"}
 
 
-def _both(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
-    pair, facts = (row, _names(row)) if isinstance(row, Pair) else (row.pair, _facts(row))
+def _build_notes_for_both_sides(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
+    pair, facts = (row, _get_pair_names(row)) if isinstance(row, Pair) else (row.pair, _get_visit_placeholders(row))
     texts = ((pair.person, to_home), (pair.helper.person, to_helper))
-    return [PersonalNote(person, about(row), text % facts) for person, text in texts if text]
+    return [PersonalNote(person, build_notice_reference(row), text % facts) for person, text in texts if text]
 
 
-def outdated(rows: Iterable[Pair | Visit], now: datetime) -> None:
+def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> None:
     """Withdraw the unsent notifications and appointment reminders about these pairs or visits."""
-    references = {about(row): isinstance(row, Visit) for row in rows}
+    references = {build_notice_reference(row): isinstance(row, Visit) for row in rows}
     personal.withdraw_pending_notes(list(references), now=now)
     if visits := [reference for reference, is_visit in references.items() if is_visit]:
         appointments.cancel_pending_date_messages(visits, now=now)
 
 
-def _announce(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
+def _announce_visits(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
     notices = []
     for visit in visits:
         home, helper = visit.pair.person, visit.pair.helper.person
@@ -77,48 +77,54 @@ def _announce(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -
             slot = Slot(visit.starts_at, visit.ends_at, other.name)
             change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
             notices.append(
-                DateChangeNotice(direct.build_person_addressee(person), AppointmentSubject(about(visit), style), change)
+                DateChangeNotice(
+                    direct.build_person_addressee(person),
+                    AppointmentSubject(build_notice_reference(visit), style),
+                    change,
+                )
             )
     appointments.announce_date_changes(notices, now=now, by=by)
 
 
-def called_off(visits: Iterable[Visit], now: datetime) -> None:
+def notify_visits_called_off(visits: Iterable[Visit], now: datetime) -> None:
     """Tell both sides that visits are off as their pair ends or pauses; later pair notices do not replace this."""
-    _announce(visits, SYSTEM, now, on=False)
+    _announce_visits(visits, SYSTEM, now, on=False)
 
 
-def said(pair: Pair, by: Viewer, now: datetime) -> None:
+def record_told_in_person(pair: Pair, by: Viewer, now: datetime) -> None:
     """Record that a worker personally gave both sides the news about their pair."""
-    personal.mark_told_by_worker([about(pair)], by=by, now=now)
+    personal.mark_told_by_worker([build_notice_reference(pair)], by=by, now=now)
 
 
-def begun(pairs: Sequence[Pair], now: datetime) -> None:
+def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
     """Tell both sides of each new pair who the other is."""
     notes = []
     with override("zh-hans"):
         for pair in pairs:
             if pair.first_on and pair.last_on:
                 days = {"first": format_short_date(pair.first_on), "last": format_short_date(pair.last_on)}
-                text = _("%(first)s到%(last)s，由%(helper)s替班去看%(name)s。") % (_names(pair) | days)
+                text = _("%(first)s到%(last)s，由%(helper)s替班去看%(name)s。") % (_get_pair_names(pair) | days)
                 people = [pair.person, pair.helper.person, *([pair.covers.helper.person] if pair.covers else [])]
-                notes += [PersonalNote(person, about(pair), text) for person in people]
+                notes += [PersonalNote(person, build_notice_reference(pair), text) for person in people]
             else:
-                notes += _both(
+                notes += _build_notes_for_both_sides(
                     pair, _("以后由%(helper)s来看您，来以前会先约时间。"), _("您和%(name)s结对了，请约个时间去。")
                 )
     personal.queue_personal_notes(notes, now=now)
 
 
-def ended(pair: Pair, now: datetime) -> None:
+def notify_pair_ended(pair: Pair, now: datetime) -> None:
     """Tell both sides that their pair has ended, without saying which side wanted it."""
-    outdated([pair], now)
+    withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         if pair.began_at is None:
             # The pair never began, so only a side that had said yes is told.
             off = _("上次问您的结对没有结成，谢谢您。")
-            notes = _both(pair, off if pair.home_yes_at else "", off if pair.helper_yes_at else "")
+            notes = _build_notes_for_both_sides(
+                pair, off if pair.home_yes_at else "", off if pair.helper_yes_at else ""
+            )
         else:
-            notes = _both(
+            notes = _build_notes_for_both_sides(
                 pair,
                 _("%(helper)s以后不来了，约过的走访也取消了。有事请找社区。"),
                 _("%(name)s家不用再去了，约过的走访也取消了。社工会跟您细说，谢谢您这些日子的照应。"),
@@ -126,37 +132,43 @@ def ended(pair: Pair, now: datetime) -> None:
     personal.queue_personal_notes(notes, now=now)
 
 
-def covered(pair: Pair, now: datetime) -> None:
+def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
     """Tell both sides that a stand-in's period is over."""
-    outdated([pair], now)
+    withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         personal.queue_personal_notes(
-            _both(pair, _("%(helper)s替班结束了。"), _("%(name)s家的替班结束了，不用再去，谢谢您。")), now=now
+            _build_notes_for_both_sides(
+                pair, _("%(helper)s替班结束了。"), _("%(name)s家的替班结束了，不用再去，谢谢您。")
+            ),
+            now=now,
         )
 
 
-def resumed(pair: Pair, now: datetime) -> None:
+def notify_pair_resumed(pair: Pair, now: datetime) -> None:
     """The pair goes on after a mistake, a pause or an absence. An absence that lasts is said again."""
-    outdated([pair], now)
+    withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         personal.queue_personal_notes(
-            _both(pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")), now=now
+            _build_notes_for_both_sides(pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")),
+            now=now,
         )
-    away(pair, now)
+    notify_helper_absence(pair, now)
 
 
-def end_taken_back(pair: Pair, visits: Sequence[Visit], ended_at: datetime, now: datetime) -> int:
+def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: datetime, now: datetime) -> int:
     """Send a correction to those already told of a pair's mistaken end, and return how many they are."""
-    retracting.restore_lapsed_notifications([about(pair), *map(about, visits)], ended_at)
-    _announce([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
+    retracting.restore_lapsed_notifications(
+        [build_notice_reference(pair), *map(build_notice_reference, visits)], ended_at
+    )
+    _announce_visits([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
     with override("zh-hans"):
-        text = _("刚才社区按错了，对不起。%(helper)s照旧去看%(name)s，约过的走访也照旧。") % _names(pair)
+        text = _("刚才社区按错了，对不起。%(helper)s照旧去看%(name)s，约过的走访也照旧。") % _get_pair_names(pair)
     return retracting.retract_notifications(
-        retracting.list_notifications_created_at(about(pair), ended_at), text=text, now=now
+        retracting.list_notifications_created_at(build_notice_reference(pair), ended_at), text=text, now=now
     )
 
 
-def not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
+def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     """Tell both sides that their pair cannot be restored although a death or move was recorded by mistake.
 
     `stayed` is the uuid of the person wrongly recorded.
@@ -168,70 +180,79 @@ def not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     with override("zh-hans"):
         text = _("社区登记错了，%(who)s一直住在这里，对不起。%(helper)s和%(name)s的结对没能接上，有事请找社区。")
     personal.queue_personal_notes(
-        [PersonalNote(person, about(pair), text % (_names(pair) | {"who": who})) for person in people], now=now
+        [
+            PersonalNote(person, build_notice_reference(pair), text % (_get_pair_names(pair) | {"who": who}))
+            for person in people
+        ],
+        now=now,
     )
 
 
-def away(pair: Pair, now: datetime, *, changed: bool = False) -> None:
+def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -> None:
     """The neighbour learns for how long her helper will not come, if she is away; `changed` days replace others."""
     first, last = pair.helper.away_from, pair.helper.away_until
     if first is None or last is None or pair.last_on is not None:
         return
     with override("zh-hans"):
-        facts = _names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
+        facts = _get_pair_names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
         text = _("%(helper)s%(first)s到%(last)s请假，这些天有事请找社区。") % facts
         if changed:
-            personal.withdraw_pending_notes([about(pair)], now=now, kind=AWAY)
+            personal.withdraw_pending_notes([build_notice_reference(pair)], now=now, kind=AWAY)
             text = _("请假的日子改了：%(news)s") % {"news": text}
     personal.queue_personal_notes(
-        [PersonalNote(pair.person, about(pair), text, kind=AWAY, until=end_of_day(last))], now=now
+        [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last))], now=now
     )
 
 
-def paused(pair: Pair, now: datetime) -> None:
+def notify_visits_paused(pair: Pair, now: datetime) -> None:
     """Tell a helper that the resident is not at home, without saying why."""
-    outdated([pair], now)
+    withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         text = _("%(name)s这些天不在家，走访先停一停，约过的也取消了。恢复的时候社区会告诉您。")
-        personal.queue_personal_notes(_both(pair, "", text), now=now)
+        personal.queue_personal_notes(_build_notes_for_both_sides(pair, "", text), now=now)
 
 
-def planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
+def notify_visits_planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
     """Announce planned visits to both sides; with `rung` a worker just agreed them by phone, so nobody is called."""
-    _announce(visits, by, now, on=True)
+    _announce_visits(visits, by, now, on=True)
     if rung:
-        personal.mark_calls_as_made([about(visit) for visit in visits], by_ref=by.ref, now=now)
+        personal.mark_calls_as_made([build_notice_reference(visit) for visit in visits], by_ref=by.ref, now=now)
 
 
-def cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
+def notify_visit_cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
     """Tell both sides that a visit is cancelled."""
-    _announce([visit], by, now, on=False)
+    _announce_visits([visit], by, now, on=False)
 
 
-def denied(visit: Visit, now: datetime) -> None:
+def notify_visit_denied(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit could not be confirmed."""
     with override("zh-hans"):
         personal.queue_personal_notes(
-            _both(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")), now=now
+            _build_notes_for_both_sides(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")), now=now
         )
 
 
-def moved(visit: Visit, now: datetime) -> None:
+def notify_visit_reassigned(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit recorded under the wrong name was corrected."""
     with override("zh-hans"):
         personal.queue_personal_notes(
-            _both(visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")), now=now
+            _build_notes_for_both_sides(visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")),
+            now=now,
         )
 
 
-def followed_up(visit: Visit, now: datetime) -> None:
+def notify_follow_up_done(visit: Visit, now: datetime) -> None:
     """Tell a helper that the problem reported on a visit was dealt with."""
     with override("zh-hans"):
-        personal.queue_personal_notes(_both(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")), now=now)
+        personal.queue_personal_notes(
+            _build_notes_for_both_sides(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")), now=now
+        )
 
 
-def erased(pair: Pair, person: int, now: datetime) -> None:
+def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:
     """Tell the remaining side that a pair has ended, without naming the person whose data is being erased."""
     with override("zh-hans"):
         text = _("您有一对结对结束了，约过的走访也取消了。不清楚是哪一对，请问社区。")
-        personal.queue_personal_notes([note for note in _both(pair, text, text) if note.person.pk != person], now=now)
+        personal.queue_personal_notes(
+            [note for note in _build_notes_for_both_sides(pair, text, text) if note.person.pk != person], now=now
+        )

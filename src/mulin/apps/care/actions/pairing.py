@@ -14,14 +14,14 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.acts import acting, public
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.acts import care_transaction, suppress_small_count
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair, Run, Visit
-from mulin.apps.care.queries.matching import kept_apart, work_out
-from mulin.apps.care.rules.due import first_due
-from mulin.apps.care.rules.people import among
-from mulin.apps.care.rules.proposal import Proposal, read
-from mulin.apps.care.rules.room import Start, can_begin
+from mulin.apps.care.queries.matching import compute_pairing_proposal, list_barred_pairings
+from mulin.apps.care.rules.due import compute_first_visit_due
+from mulin.apps.care.rules.people import is_actor_among
+from mulin.apps.care.rules.proposal import PairingProposal, parse_proposal
+from mulin.apps.care.rules.room import ReadyPair, list_pairs_within_capacity
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import require_permission_at
@@ -33,18 +33,20 @@ HELPER, HOME = "helper", "home"
 ANSWERED = ["helper_yes_at", "home_yes_at"]
 
 
-def propose(*, path: str, by: Viewer, now: datetime, leaves: Helper | None = None) -> Run:
+def create_pairing_run(*, path: str, by: Viewer, now: datetime, leaves: Helper | None = None) -> Run:
     """Compute and store the best pairs for everybody under a place path; nobody is asked yet."""
-    require_permission_at(by, VERB, path)
-    return put_down(path=path, found=work_out(path, now, leaves=leaves), by=by, now=now, leaves=leaves)
+    require_permission_at(by, CARE_PERMISSION, path)
+    return store_pairing_run(
+        path=path, found=compute_pairing_proposal(path, now, leaves=leaves), by=by, now=now, leaves=leaves
+    )
 
 
-def put_down(
-    *, path: str, found: Proposal, by: Viewer, now: datetime, leaves: Helper | None = None, name: str = ""
+def store_pairing_run(
+    *, path: str, found: PairingProposal, by: Viewer, now: datetime, leaves: Helper | None = None, name: str = ""
 ) -> Run:
     """Store a computed pairing proposal for a worker to review; `name` is a uuid chosen in advance."""
     require(found.lines or found.alone or leaves, _("这里还没有人登记需要帮扶。"))
-    with acting(path, by=by, now=now) as acts:
+    with care_transaction(path, by=by, now=now) as acts:
         run = Run.objects.create(
             uuid=UUID(name) if name else uuid4(),
             place_path=path,
@@ -53,12 +55,12 @@ def put_down(
             made_at=now,
             made_by=by.ref,
         )
-        households = public(len(found.lines) + len(found.alone))
+        households = suppress_small_count(len(found.lines) + len(found.alone))
         acts.add_entry("pairs_proposed", run=str(run.uuid), households=households, proven=found.is_best)
     return run
 
 
-def _settle(run: Run, state: str, by: Viewer, now: datetime) -> Run:
+def _settle_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     row = Run.objects.select_for_update().get(pk=run.pk)
     require(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
     row.state, row.settled_at, row.settled_by = state, now, by.ref
@@ -66,17 +68,17 @@ def _settle(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     return row
 
 
-def proposal(run: Run) -> Proposal:
+def load_proposal(run: Run) -> PairingProposal:
     """Return the pairing proposal stored in a run."""
-    return read(json.loads(run.found))
+    return parse_proposal(json.loads(run.found))
 
 
-def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
+def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
     """Create a run's new pairs, except for the excluded households, and return them; both sides are then asked."""
-    gate.require_permission(by, VERB, run)
-    with acting(run.place_path, by=by, now=now) as acts:
-        row = _settle(run, Run.State.ADOPTED, by, now)
-        wanted = [line for line in proposal(row).lines if not line.stays and line.home not in without]
+    gate.require_permission(by, CARE_PERMISSION, run)
+    with care_transaction(run.place_path, by=by, now=now) as acts:
+        row = _settle_pairing_run(run, Run.State.ADOPTED, by, now)
+        wanted = [line for line in load_proposal(row).lines if not line.stays and line.home not in without]
         needing = Assessment.objects.filter(
             uuid__in=[line.home for line in wanted], ended_at=None, person__left_on=None
         )
@@ -84,7 +86,9 @@ def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ())
         homes = {str(name): person for name, person in needing.values_list("uuid", "person")}
         helpers = {str(name): key for name, key in helping.values_list("uuid", "pk")}
         standing: dict[int, Pair] = {}
-        barred = kept_apart(homes.values())  # the proposal may be older than a parting, or than another proposal
+        barred = list_barred_pairings(
+            homes.values()
+        )  # the proposal may be older than a parting, or than another proposal
         there = Pair.objects.filter(state__in=OPEN, person__in=homes.values()).select_related("helper")
         for pair in there.order_by("state", "pk"):
             barred.add((str(pair.helper.uuid), pair.person_id))
@@ -103,44 +107,48 @@ def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ())
             for line in wanted
             if line.home in homes and line.helper in helpers and (line.helper, homes[line.home]) not in barred
         )
-        acts.add_entry("pairs_adopted", run=str(row.uuid), asked=public(len(made)))
+        acts.add_entry("pairs_adopted", run=str(row.uuid), asked=suppress_small_count(len(made)))
     return made
 
 
-def drop(*, run: Run, by: Viewer, now: datetime) -> None:
+def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
     """Discard a pairing run without creating its pairs."""
-    gate.require_permission(by, VERB, run)
-    with acting(run.place_path, by=by, now=now) as acts:
-        acts.add_entry("pairs_dropped", run=str(_settle(run, Run.State.DROPPED, by, now).uuid))
+    gate.require_permission(by, CARE_PERMISSION, run)
+    with care_transaction(run.place_path, by=by, now=now) as acts:
+        acts.add_entry("pairs_dropped", run=str(_settle_pairing_run(run, Run.State.DROPPED, by, now).uuid))
 
 
-def need_side(by: Viewer, pair: Pair, side: str) -> None:
+def require_pair_side(by: Viewer, pair: Pair, side: str) -> None:
     """Raise 404 unless the actor is the given side of a pair, a care worker of the place, or the system."""
     own = pair.helper.person if side == HELPER else pair.person
-    if not (by.person and by.person == str(own.uuid)) and not by.can(VERB, pair.person.place_path) and by != SYSTEM:
+    if (
+        not (by.person and by.person == str(own.uuid))
+        and not by.can(CARE_PERMISSION, pair.person.place_path)
+        and by != SYSTEM
+    ):
         raise Http404
 
 
-def held(pair: Pair) -> Pair:
+def lock_pair(pair: Pair) -> Pair:
     """Return a pair, locked until the transaction ends."""
     return lock_row_or_404(Pair, "helper__person", "person", "replaces", "run", pk=pair.pk)
 
 
-def answer(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pair:
+def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pair:
     """Record one side's yes or no to a pair; after both say yes it begins as soon as the helper has capacity."""
     with transaction.atomic():
-        row = held(pair)
-        need_side(by, row, side)
+        row = lock_pair(pair)
+        require_pair_side(by, row, side)
         require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
         require(not (row.last_on and row.last_on < to_local_date(now)), _("要替班的日子已经过了，不用再答复。"))
-        _says(row, side, by, yes=yes, now=now)
+        _apply_pair_answer(row, side, by, yes=yes, now=now)
         row.save(update_fields=ANSWERED)
-        begin_ready(now=now)
+        begin_agreed_pairs(now=now)
         row.refresh_from_db()
     return row
 
 
-def answer_many(*, willing: Mapping[str, Collection[str]], by: Viewer, now: datetime) -> int:
+def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer, now: datetime) -> int:
     """Record the signed consent slips of proposed pairs and return how many pairs begin.
 
     `willing` maps each pair's uuid to the sides that signed. A pair that no longer awaits an answer is
@@ -152,40 +160,40 @@ def answer_many(*, willing: Mapping[str, Collection[str]], by: Viewer, now: date
         people = ("person__place_path", "person__uuid", "helper__person__uuid")
         signed: dict[str, list[int]] = defaultdict(list)
         for key, name, path, home, helper in Pair.objects.filter(pk__in=keys).values_list("pk", "uuid", *people):
-            require_permission_at(by, VERB, path)
+            require_permission_at(by, CARE_PERMISSION, path)
             for side in willing[str(name)]:
-                _need_outsider(by, home if side == HELPER else helper)
+                _forbid_answering_for_partner(by, home if side == HELPER else helper)
                 signed["helper_yes_at" if side == HELPER else "home_yes_at"].append(key)
         for column, pairs in signed.items():
             Pair.objects.filter(pk__in=pairs, **{column: None}).update(**{column: now})
-        return begin_ready(now=now)
+        return begin_agreed_pairs(now=now)
 
 
-def _need_outsider(by: Viewer, other: UUID) -> None:
-    if among(by, other):
+def _forbid_answering_for_partner(by: Viewer, other: UUID) -> None:
+    if is_actor_among(by, other):
         raise Refusal(_("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
 
 
-def _says(row: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
-    _need_outsider(by, (row.person if side == HELPER else row.helper.person).uuid)
+def _apply_pair_answer(row: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
+    _forbid_answering_for_partner(by, (row.person if side == HELPER else row.helper.person).uuid)
     if not yes:
         # A helper who only declines to stand in may still be proposed to this household later.
-        close(row, Pair.End.DECLINED, now, parted=row.last_on is None or side == HOME)
+        close_pair(row, Pair.End.DECLINED, now, parted=row.last_on is None or side == HOME)
     elif side == HELPER:
         row.helper_yes_at = row.helper_yes_at or now
     else:
         row.home_yes_at = row.home_yes_at or now
 
 
-def _left_out(run: Run | None) -> frozenset[int]:
+def _list_unpaired_people(run: Run | None) -> frozenset[int]:
     """Return the ids of the residents whom a pairing run left without a helper."""
-    homes = [one.home for one in proposal(run).alone] if run else []
+    homes = [one.home for one in load_proposal(run).alone] if run else []
     return (
         frozenset(Assessment.objects.filter(uuid__in=homes).values_list("person", flat=True)) if homes else frozenset()
     )
 
 
-def begin_ready(*, now: datetime) -> int:
+def begin_agreed_pairs(*, now: datetime) -> int:
     """Begin the pairs that both sides agreed to and whose helper has capacity; return how many.
 
     The pairs they replace end at the same moment. The scheduler begins a pair that has to wait for capacity.
@@ -212,31 +220,33 @@ def begin_ready(*, now: datetime) -> int:
         for pair in near:
             if pair.state == Pair.State.ACTIVE:
                 active[pair.helper_id].add(pair.pk)
-        ends = _ends(list(ready.values()), near, active)
-        starts = [Start(key, row.helper_id, frozenset(ends[key])) for key, row in ready.items()]
-        fitting = can_begin(starts, active, capacity)
+        ends = _compute_displaced_pairs(list(ready.values()), near, active)
+        starts = [ReadyPair(key, row.helper_id, frozenset(ends[key])) for key, row in ready.items()]
+        fitting = list_pairs_within_capacity(starts, active, capacity)
         ending = {key: why for one in fitting for key, why in ends[one.pair].items()}
         begun = [ready[one.pair] for one in fitting if one.pair not in ending]
         for row in begun:
             row.state, row.began_at = Pair.State.ACTIVE, now
-            row.next_due = first_due(to_local_date(now), every[row.person_id])
+            row.next_due = compute_first_visit_due(to_local_date(now), every[row.person_id])
             if row.covers and row.covers.next_due and row.first_on:
                 row.next_due = max(row.covers.next_due, row.first_on)
         for day in {row.next_due for row in begun}:
             due = Pair.objects.filter(pk__in=[row.pk for row in begun if row.next_due == day])
             due.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
-        notices.begun(begun, now)
+        notices.notify_pairs_begun(begun, now)
         for pair in Pair.objects.filter(pk__in=ending).order_by("pk"):
-            close(pair, ending[pair.pk], now)
+            close_pair(pair, ending[pair.pk], now)
     return len(begun)
 
 
-def _ends(ready: list[Pair], near: list[Pair], active: Mapping[int, set[int]]) -> dict[int, dict[int, str]]:
+def _compute_displaced_pairs(
+    ready: list[Pair], near: list[Pair], active: Mapping[int, set[int]]
+) -> dict[int, dict[int, str]]:
     """Return, for each pair about to begin, the pairs that end because of it, with the reason.
 
     They are the household's earlier pairs, and a full helper's pairs with households that the run left out.
     """
-    left_out = {run.pk: _left_out(run) for run in Run.objects.filter(pk__in={row.run_id for row in ready})}
+    left_out = {run.pk: _list_unpaired_people(run) for run in Run.objects.filter(pk__in={row.run_id for row in ready})}
     regular = [pair for pair in near if pair.last_on is None]
     load = {helper: len(pairs) for helper, pairs in active.items()}
     found: dict[int, dict[int, str]] = {}
@@ -252,7 +262,7 @@ def _ends(ready: list[Pair], near: list[Pair], active: Mapping[int, set[int]]) -
     return found
 
 
-def close(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:
+def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:
     """End a pair, cancel its coming visits and notify both sides; the helper loses access to it at once.
 
     The slip of an earlier visit may still be handed in. A stand-in who has begun keeps coming.
@@ -264,17 +274,17 @@ def close(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:
         load = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
         Helper.objects.filter(pk=pair.helper_id, capacity__gt=max(load, 1)).update(capacity=F("capacity") - 1)
     ahead = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gt=now))
-    notices.called_off(ahead.select_related("pair__person", "pair__helper__person").order_by("pk"), now)
+    notices.notify_visits_called_off(ahead.select_related("pair__person", "pair__helper__person").order_by("pk"), now)
     # The time marks these visits as cancelled by the end, so that undoing the end can restore them.
     ahead.update(state=Visit.State.CANCELLED, pair_ended_at=now)
     # A stand-in's visits count for the regular pair, whose next visit is then due later.
     if pair.covers_id and pair.first_on and pair.next_due and pair.next_due > pair.first_on:
         Pair.objects.filter(pk=pair.covers_id, next_due__lt=pair.next_due).update(next_due=pair.next_due)
     if pair.began_at and end == Pair.End.COVERED:
-        notices.covered(pair, now)
+        notices.notify_stand_in_ended(pair, now)
         return pair
-    notices.ended(pair, now)
+    notices.notify_pair_ended(pair, now)
     if pair.began_at:
-        follow_ups.drop(pair.follow_ups.filter(kind=FollowUp.Kind.RESUMED), now)
-        follow_ups.start(FollowUp.Kind.ENDED, pair, now)
+        follow_ups.close_moot_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.RESUMED), now)
+        follow_ups.create_follow_up(FollowUp.Kind.ENDED, pair, now)
     return pair

@@ -9,46 +9,46 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.leaving import visit_again
-from mulin.apps.care.actions.pairing import HELPER, HOME, close, held, need_side
+from mulin.apps.care.actions.leaving import restore_cancelled_visits
+from mulin.apps.care.actions.pairing import HELPER, HOME, close_pair, lock_pair, require_pair_side
 from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair
-from mulin.apps.care.queries.matching import kept_apart
-from mulin.apps.care.rules.people import among
+from mulin.apps.care.queries.matching import list_barred_pairings
+from mulin.apps.care.rules.people import is_actor_among
 from mulin.core.gate import Viewer
 from mulin.core.records import way_back
 from mulin.core.refusals import require
 
 
-def wished_at(pair: Pair) -> datetime | None:
+def find_voluntary_end_time(pair: Pair) -> datetime | None:
     """Return when one side ended an active pair; None for any other end, such as a ban or withdrawn consent."""
     wished = pair.parted and pair.began_at and pair.end in {Pair.End.HELPER, Pair.End.HOME}
     return pair.ended_at if wished else None
 
 
-def resume(*, pair: Pair, by: Viewer, now: datetime) -> int:
+def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
     """Restore an ended pair with its visits; return how many people had been told and get a correction."""
     with transaction.atomic():
-        row = held(pair)
+        row = lock_pair(pair)
         side = HELPER if row.end == Pair.End.HELPER else HOME
-        need_side(by, row, side)
-        ended_at = way_back.require_undo_window(wished_at(row), now)
+        require_pair_side(by, row, side)
+        ended_at = way_back.require_undo_window(find_voluntary_end_time(row), now)
         other = row.person if side == HELPER else row.helper.person
-        require(not among(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
-        _make_room(row, ended_at, now)
+        require(not is_actor_among(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+        _prepare_pair_restore(row, ended_at, now)
         row.state, row.end, row.ended_at, row.parted = Pair.State.ACTIVE, "", None, False
         row.save(update_fields=["state", "end", "ended_at", "parted", "extra"])
         cancelled = list(row.visits.filter(pair_ended_at=ended_at))
-        back = visit_again(row, ended_at, now)
-        heard = notices.end_taken_back(row, back, ended_at, now)
+        back = restore_cancelled_visits(row, ended_at, now)
+        heard = notices.notify_pair_end_undone(row, back, ended_at, now)
         for visit in cancelled:
             if visit not in back:
-                notices.cancelled(visit, by, now)
-        if not follow_ups.drop(row.follow_ups.filter(kind=FollowUp.Kind.ENDED), now):
-            follow_ups.start(FollowUp.Kind.RESUMED, row, now)  # a worker has passed the wrong news on
+                notices.notify_visit_cancelled(visit, by, now)
+        if not follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.ENDED), now):
+            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, row, now)  # a worker has passed the wrong news on
     return heard
 
 
-def _make_room(row: Pair, ended_at: datetime, now: datetime) -> None:
+def _prepare_pair_restore(row: Pair, ended_at: datetime, now: datetime) -> None:
     """Refuse if an ended pair can no longer be restored; otherwise withdraw its proposed successors."""
     helper = Helper.objects.select_for_update(no_key=True).get(pk=row.helper_id)
     here = helper.left_at is None and row.helper.person.left_on is None and row.person.left_on is None
@@ -56,7 +56,7 @@ def _make_room(row: Pair, ended_at: datetime, now: datetime) -> None:
     require(here and wanted, _("这中间有一方退出了帮扶，不能撤回。"))
     # Clear this pair's own parting first, or the next check would count it as keeping the two apart.
     Pair.objects.filter(pk=row.pk).update(parted=False)
-    require((str(helper.uuid), row.person_id) not in kept_apart([row.person_id]), _("这两位已经分开了。"))
+    require((str(helper.uuid), row.person_id) not in list_barred_pairings([row.person_id]), _("这两位已经分开了。"))
     others = Pair.objects.filter(person=row.person_id, state__in=OPEN)
     require(not others.filter(began_at__gte=ended_at).exists(), _("这一户已经有别人接手了，不能撤回。"))
     running = helper.pairs.filter(state=Pair.State.ACTIVE)
@@ -67,4 +67,4 @@ def _make_room(row: Pair, ended_at: datetime, now: datetime) -> None:
         helper.save(update_fields=["capacity"])
     successors = Q(made_at__gte=ended_at, covers=row.covers_id) | Q(helper=helper)
     for asked in others.filter(successors, state=Pair.State.PROPOSED):
-        close(asked, Pair.End.WITHDRAWN, now)
+        close_pair(asked, Pair.End.WITHDRAWN, now)

@@ -10,13 +10,13 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.actions.pairing import HELPER, held, need_side
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.pairing import HELPER, lock_pair, require_pair_side
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
-from mulin.apps.care.queries.due import paused
+from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
-from mulin.apps.care.rules.due import FIRST_DAYS, first_due, next_due
-from mulin.apps.care.rules.people import among, identity
+from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due, compute_next_visit_due
+from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
 from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
@@ -24,22 +24,25 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
-CONFIRM = "care.confirm"
+CONFIRM_PERMISSION = "care.confirm"
 SHORTEST, LONGEST, AHEAD = timedelta(minutes=10), timedelta(hours=8), timedelta(days=92)
-FORGOTTEN = timedelta(hours=12)  # after this nobody knows any more when she left
-ON_PAPER = timedelta(days=7)  # so long a slip is waited for; a later one is still taken
+CHECK_OUT_LIMIT = timedelta(hours=12)  # after this nobody knows any more when she left
+SLIP_WAIT = timedelta(days=7)  # so long a slip is waited for; a later one is still taken
 OVERSTAYED = timedelta(hours=1)  # beyond the agreed length: somebody rings to ask whether all is well
 State = Visit.State
 
 
-def plan(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Viewer, now: datetime) -> Visit:
+def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Viewer, now: datetime) -> Visit:
     """Schedule a future visit for an active pair and notify both sides."""
     ends_at = starts_at + timedelta(minutes=minutes)
     with transaction.atomic():
-        row = held(pair)
-        need_side(by, row, HELPER)
+        row = lock_pair(pair)
+        require_pair_side(by, row, HELPER)
         require(row.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
-        require(not paused().filter(person=row.person_id).exists(), _("这一户的走访暂停着，社区恢复以后再约。"))
+        require(
+            not select_paused_assessments().filter(person=row.person_id).exists(),
+            _("这一户的走访暂停着，社区恢复以后再约。"),
+        )
         require(now < starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
         require(SHORTEST <= ends_at - starts_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
         require(service in NEEDS, _("请选去做什么。"))
@@ -53,142 +56,144 @@ def plan(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Vie
             starts_at=starts_at,
             ends_at=ends_at,
         )
-        notices.planned([visit], by, now)
+        notices.notify_visits_planned([visit], by, now)
     return visit
 
 
-def _held(visit: Visit, by: Viewer) -> Visit:
+def _lock_visit(visit: Visit, by: Viewer) -> Visit:
     row = lock_row_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
-    need_side(by, row.pair, HELPER)
+    require_pair_side(by, row.pair, HELPER)
     return row
 
 
-def begin(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
+def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's arrival, by the code at the door or by a worker whom the helper telephoned."""
     with transaction.atomic():
-        row = _held(visit, by)
+        row = _lock_visit(visit, by)
         require(row.state == State.PLANNED, _("这次走访已经开始过，或者取消了。"))
         require(row.pair.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
         require(to_local_date(now) == to_local_date(row.starts_at), _("这次走访约的不是今天。"))
-        require(how == Visit.How.CODE or not among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+        require(
+            how == Visit.How.CODE or not is_actor_among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。")
+        )
         elsewhere = Visit.objects.filter(pair__helper=row.pair.helper, state=State.BEGUN).exists()
         require(not elsewhere, _("帮扶人还在另一户。先记下那边走了。"))
-        row.state, row.how, row.began_at, row.began_by = State.BEGUN, how, now, identity(by)
+        row.state, row.how, row.began_at, row.began_by = State.BEGUN, how, now, get_actor_uuid(by)
         row.save(update_fields=["state", "how", "began_at", "began_by"])
-        notices.outdated([row], now)
+        notices.withdraw_pending_notices([row], now)
     return row
 
 
-def end(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit:
+def end_visit(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's departure with a coded outcome; the next visit's due date counts from now."""
     with transaction.atomic():
-        row = _held(visit, by)
+        row = _lock_visit(visit, by)
         require(row.state != State.CANCELLED, _("这次走访已经取消了，不用再记。"))
         require(row.state == State.BEGUN and row.began_at, _("先记下到了，才能记走了。"))
         require(row.began_at and now >= row.began_at, _("走的时间比到的时间还早，请检查。"))
         require(
-            row.began_at and now - row.began_at <= FORGOTTEN,
+            row.began_at and now - row.began_at <= CHECK_OUT_LIMIT,
             _("已经过了很久，几点走的说不准了。请告诉社区几点走的，由社工补记。"),
         )
-        _ended(row, outcome, now, by, now)
+        _record_visit_end(row, outcome, now, by, now)
     return row
 
 
-def end_late(*, visit: Visit, left_at: datetime, outcome: str, by: Viewer, now: datetime) -> Visit:
+def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
-        row = _held(visit, by)
-        require(not among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+        row = _lock_visit(visit, by)
+        require(not is_actor_among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
         if row.began_at is None or row.ended_at is not None:
             raise Refusal(_("这次走访已经结束了。"))
         require(row.began_at < left_at, _("走的时间比到的时间还早，请检查。"))
         require(left_at <= now, _("还没有到结束的时间，帮完了再记。"))
         require(left_at - row.began_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
-        need_one_door(row, row.pair.helper_id, row.began_at, left_at)
-        _ended(row, outcome, left_at, by, now)
+        require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, left_at)
+        _record_visit_end(row, outcome, left_at, by, now)
     return row
 
 
-def need_one_door(row: Visit, helper: int, began: datetime, ended: datetime) -> None:
+def require_no_overlapping_visit(row: Visit, helper: int, began: datetime, ended: datetime) -> None:
     """Refuse times at which the helper is recorded at another household."""
     others = Visit.objects.filter(pair__helper=helper, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
     there = others.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=row.pk)
     require(not there.exists(), _("那个时候帮扶人记着在另一户，请核对。"))
 
 
-def _ended(row: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
+def _record_visit_end(row: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
     require(outcome in OUTCOMES, _("请选今天怎么样。"))
     row.state, row.outcome = State.CANCELLED if outcome == NOT_MET else State.ENDED, outcome
-    row.ended_at, row.recorder = left_at, identity(by)
+    row.ended_at, row.recorder = left_at, get_actor_uuid(by)
     row.save(update_fields=["state", "outcome", "ended_at", "recorder"])
-    reckon_due(row.pair, now)
-    follow_ups.drop(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
-    follow_ups.after(row, now)
+    update_next_visit_due(row.pair, now)
+    follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
+    follow_ups.create_follow_up_for_outcome(row, now)
 
 
-def reckon_due(pair: Pair, now: datetime) -> None:
+def update_next_visit_due(pair: Pair, now: datetime) -> None:
     """Set the due date of a pair's next visit from the household's last visit."""
     stands = Assessment.objects.filter(person=pair.person_id, ended_at=None).first()
     every = stands.every if stands else FIRST_DAYS
     had = Visit.objects.filter(pair__person=pair.person_id, ended_at__isnull=False).exclude(state=State.DENIED)
     last = had.order_by("ended_at").last()
-    due = first_due(to_local_date(pair.began_at or now), every)
+    due = compute_first_visit_due(to_local_date(pair.began_at or now), every)
     if last and last.ended_at:
-        due = next_due(to_local_date(last.ended_at), every, last.outcome)
+        due = compute_next_visit_due(to_local_date(last.ended_at), every, last.outcome)
     Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due)
 
 
-def scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
+def record_door_scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Begin or end a visit after the helper scanned the code at the door."""
     if visit is None:
         raise Refusal(_("今天没有约过走访。先打电话约好，再来。"))
     if visit.state == State.PLANNED:
-        return begin(visit=visit, how=Visit.How.CODE, by=by, now=now)
-    return end(visit=visit, outcome=outcome, by=by, now=now)
+        return begin_visit(visit=visit, how=Visit.How.CODE, by=by, now=now)
+    return end_visit(visit=visit, outcome=outcome, by=by, now=now)
 
 
-def lapse(*, now: datetime) -> int:
+def cancel_lapsed_visits(*, now: datetime) -> int:
     """Cancel visits that were never begun or never ended, so they earn no hours. Run by the scheduler.
 
     A planned visit waits a week for its slip; a later slip revives it. A helper who stays far longer than
-    agreed is telephoned first, and a worker can still record the departure (`end_late`).
+    agreed is telephoned first, and a worker can still record the departure (`end_visit_retroactively`).
     """
     silent = Visit.objects.filter(state=State.BEGUN).exclude(follow_ups__kind=FollowUp.Kind.LEFT_OPEN)
     for row in silent.select_related("pair__person", "pair__helper__person"):
         if row.began_at and now > row.began_at + (row.ends_at - row.starts_at) + OVERSTAYED:
-            follow_ups.start(FollowUp.Kind.LEFT_OPEN, row.pair, now, row)
+            follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, row.pair, now, row)
     over = Visit.objects.filter(
-        Q(state=State.BEGUN, began_at__lt=now - FORGOTTEN) | Q(state=State.PLANNED, starts_at__lt=now - ON_PAPER)
+        Q(state=State.BEGUN, began_at__lt=now - CHECK_OUT_LIMIT) | Q(state=State.PLANNED, starts_at__lt=now - SLIP_WAIT)
     )
     rows = list(over)
-    notices.outdated(rows, now)
+    notices.withdraw_pending_notices(rows, now)
     if not rows:
         return 0
     unheard = over.filter(state=State.PLANNED).update(state=State.CANCELLED, lapsed=True)
     return unheard + over.update(state=State.CANCELLED)
 
 
-def cancel(*, visit: Visit, by: Viewer, now: datetime) -> None:
+def cancel_visit(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Cancel a planned or begun visit; the pair's due date does not change."""
     with transaction.atomic():
-        row = _held(visit, by)
+        row = _lock_visit(visit, by)
         require(row.state in {State.PLANNED, State.BEGUN}, _("这次走访已经结束了。"))
         row.state = State.CANCELLED
         row.save(update_fields=["state"])
-        notices.cancelled(row, by, now)
+        notices.notify_visit_cancelled(row, by, now)
 
 
-def asked(*, visit: Visit, by: Viewer, now: datetime) -> None:
+def mark_visit_followed_up(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Record that a worker has asked about the problem found on a visit, closing its follow-ups."""
-    if not by.can(VERB, visit.pair.person.place_path) or not visit.to_ask:
+    if not by.can(CARE_PERMISSION, visit.pair.person.place_path) or not visit.to_ask:
         raise Http404
     with transaction.atomic():
-        for row in visit.follow_ups.filter(done_at=None, kind=follow_ups.AFTER[visit.outcome]):
-            follow_ups.finish(row=row, result=FollowUp.Result.SPOKE, by=by, now=now)
+        for row in visit.follow_ups.filter(done_at=None, kind=follow_ups.KIND_BY_OUTCOME[visit.outcome]):
+            follow_ups.record_follow_up_result(row=row, result=FollowUp.Result.SPOKE, by=by, now=now)
         Visit.objects.filter(pk=visit.pk).update(asked_at=now)
 
 
-def confirm(*, visit: Visit, happened: bool, by: Viewer, now: datetime) -> Visit:
+def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: datetime) -> Visit:
     """Record whether a visit took place, according to the visited resident or a third person who asked.
 
     A visit that was confirmed, by a signature for example, can still be denied.
@@ -196,46 +201,46 @@ def confirm(*, visit: Visit, happened: bool, by: Viewer, now: datetime) -> Visit
     with transaction.atomic():
         row = lock_row(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
         own = row is not None and bool(by.person) and by.person == str(row.pair.person.uuid)
-        if row is None or not (own or by.can(CONFIRM, row.pair.person.place_path)):
+        if row is None or not (own or by.can(CONFIRM_PERMISSION, row.pair.person.place_path)):
             raise Http404
         denied_later = row.state == State.CONFIRMED and not happened
         require(row.state == State.ENDED or denied_later, _("这次走访不在等核实。"))
         vouched = (row.recorder, row.began_by) if happened else ()  # whoever hears a denial may write it down
         require(
-            not among(by, row.pair.helper.person.uuid, *vouched),
+            not is_actor_among(by, row.pair.helper.person.uuid, *vouched),
             _("去的人、记下来的人，不能自己核实。请换一个人来问。"),
         )
         row.state = State.CONFIRMED if happened else State.DENIED
         if not denied_later:
-            row.confirmer, row.confirmed_at = identity(by), now
+            row.confirmer, row.confirmed_at = get_actor_uuid(by), now
         row.save(update_fields=["state", "confirmer", "confirmed_at"])
         if happened:
-            publish_event(HelpConfirmed((told(row),), now))
+            publish_event(HelpConfirmed((build_help_given(row),), now))
         else:
-            _denied(row, now)
-            notices.denied(row, now)
+            _follow_up_denied_visit(row, now)
+            notices.notify_visit_denied(row, now)
             publish_event(VisitDenied(str(row.uuid), now))
     return row
 
 
-def _denied(row: Visit, now: datetime) -> None:
+def _follow_up_denied_visit(row: Visit, now: datetime) -> None:
     """Make the pair's next visit due today at the latest, and create a follow-up on the denial."""
     today = to_local_date(now)
     Pair.objects.filter(pk=row.pair_id, next_due__gt=today).update(next_due=today)
-    follow_ups.start(FollowUp.Kind.DENIED, row.pair, now, row)
+    follow_ups.create_follow_up(FollowUp.Kind.DENIED, row.pair, now, row)
 
 
-def ask_again(*, visit: Visit, by: Viewer, now: datetime) -> None:
+def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Undo a resident's mistaken denial, so that the visit awaits confirmation again."""
     with transaction.atomic():
-        row = _held(visit, by)
+        row = _lock_visit(visit, by)
         denial = row.follow_ups.filter(kind=FollowUp.Kind.DENIED, done_at=None).first()
         if denial is None or row.began_at is None or row.ended_at is None:
             raise Refusal(_("这件事已经有人办完了。"))
-        follow_ups.finish(row=denial, result=FollowUp.Result.MOOT, by=by, now=now)
-        need_one_door(row, row.pair.helper_id, row.began_at, row.ended_at)
+        follow_ups.record_follow_up_result(row=denial, result=FollowUp.Result.MOOT, by=by, now=now)
+        require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
         Visit.objects.filter(pk=row.pk).update(state=State.ENDED, confirmer="", confirmed_at=None)
-        reckon_due(row.pair, now)
+        update_next_visit_due(row.pair, now)
 
 
 def on_help_reviewed(event: HelpReviewed) -> None:
@@ -245,17 +250,17 @@ def on_help_reviewed(event: HelpReviewed) -> None:
     if row is None or row.began_at is None or row.ended_at is None:
         return
     if not event.happened:
-        _denied(row, event.at)
+        _follow_up_denied_visit(row, event.at)
     else:
-        need_one_door(row, row.pair.helper_id, row.began_at, row.ended_at)
-        follow_ups.drop(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
+        require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
+        follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
         # Whoever recorded a visit may note its denial but not confirm it, so it awaits confirmation again.
         if row.confirmer in {row.recorder, row.began_by}:
             found = State.ENDED
     Visit.objects.filter(pk=row.pk).update(state=found)
 
 
-def told(row: Visit) -> HelpGiven:
+def build_help_given(row: Visit) -> HelpGiven:
     """Build the `HelpGiven` record that other apps receive about a confirmed visit."""
     if row.began_at is None or row.ended_at is None:
         raise ValueError("a confirmed visit has begun and ended")

@@ -8,11 +8,11 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.actions.visits import need_one_door, reckon_due
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.visits import require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Assessment, Ban, FollowUp, Helper, Pair, Visit
-from mulin.apps.care.rules.people import among, identity
-from mulin.apps.care.typed_days import take_times
+from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
+from mulin.apps.care.typed_days import update_visit_times
 from mulin.core import gate
 from mulin.core.access.actions.wrong_person import record_person_correction
 from mulin.core.events import HelpMoved, VisitMoved, publish_event
@@ -26,7 +26,7 @@ from mulin.core.refusals import Refusal, require
 State = Visit.State
 
 
-def move_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, now: datetime) -> Visit:
+def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, now: datetime) -> Visit:
     """Reassign a visit to the right helper and resident; the register keeps the old and the new reference.
 
     Hours it earned are reversed, and the right resident is asked to confirm it. Its findings are followed up
@@ -34,29 +34,29 @@ def move_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, now:
     """
     with transaction.atomic():
         row = Visit.objects.select_for_update().get(pk=visit.pk)
-        gate.require_permission(by, VERB, row)
-        require_permission_at(by, VERB, person.place_path)
+        gate.require_permission(by, CARE_PERMISSION, row)
+        require_permission_at(by, CARE_PERMISSION, person.place_path)
         was = row.pair
         require((was.helper.person, was.person) != (helper, person), _("记的就是这两位。"))
         require(helper != person, _("帮忙的人和被帮的人不能是同一位。"))
-        own = among(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
+        own = is_actor_among(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
         require(not own, _("这件事和您自己有关，要请同事来办。"))
         require(row.state == State.PLANNED or row.ended_at, _("这次走访取消了，或者还没有记走了，现在不能改人。"))
-        right = _pair(row, helper, person, now)
+        right = _get_or_create_pair(row, helper, person, now)
         if row.began_at and row.ended_at:
-            need_one_door(row, right.helper_id, row.began_at, row.ended_at)
-            publish_event(VisitMoved(str(row.uuid), by.ref, identity(by), now))
-            notices.outdated([row], now)
-            notices.moved(row, now)
-            _move_past(row, right, identity(by), now)
+            require_no_overlapping_visit(row, right.helper_id, row.began_at, row.ended_at)
+            publish_event(VisitMoved(str(row.uuid), by.ref, get_actor_uuid(by), now))
+            notices.withdraw_pending_notices([row], now)
+            notices.notify_visit_reassigned(row, now)
+            _reassign_past_visit(row, right, get_actor_uuid(by), now)
         else:
             availability.require_helpers_available(
                 [availability.BusyPeriod(helper.pk, row.starts_at, row.ends_at)], instead_of=str(row.uuid)
             )
-            notices.cancelled(row, by, now)
+            notices.notify_visit_cancelled(row, by, now)
             row.pair = right
             row.save(update_fields=["pair"])
-            notices.planned([row] if row.starts_at > now else [], by, now)
+            notices.notify_visits_planned([row] if row.starts_at > now else [], by, now)
         for old, new in ((was.helper.person, helper), (was.person, person)):
             if old != new:
                 record_person_correction(what="visit", was=old, right=new, path=person.place_path, by=by, now=now)
@@ -67,15 +67,17 @@ def on_help_moved(event: HelpMoved) -> None:
     """Update a visit to the people or times that its time-bank hours were corrected to."""
     row = Visit.objects.select_for_update().filter(uuid=event.help).first()
     if row is not None and row.ended_at and event.times:
-        take_times(row, event.times, event.by, event.at)
+        update_visit_times(row, event.times, event.by, event.at)
     elif row is not None and row.began_at and row.ended_at:
         require(event.served, _("这是一次上门走访，请写上去的是谁家。"))
-        right = _pair(row, Person.objects.get(uuid=event.helper), Person.objects.get(uuid=event.served), event.at)
-        need_one_door(row, right.helper_id, row.began_at, row.ended_at)
-        _move_past(row, right, event.recorder, event.at)
+        right = _get_or_create_pair(
+            row, Person.objects.get(uuid=event.helper), Person.objects.get(uuid=event.served), event.at
+        )
+        require_no_overlapping_visit(row, right.helper_id, row.began_at, row.ended_at)
+        _reassign_past_visit(row, right, event.recorder, event.at)
 
 
-def _pair(row: Visit, helper: Person, person: Person, now: datetime) -> Pair:
+def _get_or_create_pair(row: Visit, helper: Person, person: Person, now: datetime) -> Pair:
     """Return the pair of a helper and a resident, creating one if they were never paired.
 
     A pair created here has already ended, so that it gives the helper no access.
@@ -107,19 +109,19 @@ def _pair(row: Visit, helper: Person, person: Person, now: datetime) -> Pair:
     )
 
 
-def _move_past(row: Visit, right: Pair, recorder: str, now: datetime) -> None:
+def _reassign_past_visit(row: Visit, right: Pair, recorder: str, now: datetime) -> None:
     was = row.pair
     # The earlier confirmation was about other people, so the visit must be confirmed again.
     row.pair, row.recorder, row.confirmer, row.confirmed_at = right, recorder, "", None
     if row.state != State.CANCELLED:
         row.state = State.ENDED
-    follow_ups.drop(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
+    follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
     if was.person_id == right.person_id:
         row.follow_ups.update(pair=right)
     else:
         row.asked_at = None
-        follow_ups.drop(row.follow_ups.all(), now)
-        follow_ups.after(row, now)
+        follow_ups.close_moot_follow_ups(row.follow_ups.all(), now)
+        follow_ups.create_follow_up_for_outcome(row, now)
     row.save()
     for pair in Pair.objects.filter(person__in=[was.person_id, right.person_id], state=Pair.State.ACTIVE):
-        reckon_due(pair, now)
+        update_next_visit_due(pair, now)

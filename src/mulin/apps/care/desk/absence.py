@@ -12,12 +12,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import absence
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.desk.subjects import build_person_subject, build_subject
-from mulin.apps.care.forms.visits import AwayForm, StandInForm
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.desk.subjects import build_pair_subject, build_person_subject
+from mulin.apps.care.forms.visits import AbsenceForm, StandInForm
 from mulin.apps.care.models import OPEN, Helper, Pair
-from mulin.apps.care.queries.proposals import minutes
-from mulin.apps.care.queries.stand_ins import Candidate, candidates
+from mulin.apps.care.queries.proposals import round_up_to_minutes
+from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
@@ -34,14 +34,14 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
     return {
         "away": Action(
             _("修改请假") if helper.away_until else _("登记请假"),
-            lambda form: absence.go_away(helper=helper, by=by, now=now, **form.cleaned_data),
-            partial(AwayForm, initial=days),
+            lambda form: absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
+            partial(AbsenceForm, initial=days),
             note=_("结对保留。这些天已安排的走访会取消，并通知帮扶对象；请随后安排替班。"),
             group=_("帮扶人"),
         ),
         "back": Action(
             _("销假"),
-            lambda _form: absence.come_back(helper=helper, by=by, now=now),
+            lambda _form: absence.cancel_helper_absence(helper=helper, by=by, now=now),
             offered=helper.away_until is not None,
             note=_("替班随即结束，双方会收到结对照旧的通知。"),
             success=_("已销假，结对照旧。"),
@@ -50,45 +50,45 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
     }
 
 
-@declare_page_access(verb=VERB, post=True)
-def away(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff record or cancel the absence that a helper reported."""
     helper = gate.get_visible_or_404(Helper.objects.select_related("person"), request.viewer, "read", person__uuid=uuid)
-    gate.require_permission(request.viewer, VERB, helper)
+    gate.require_permission(request.viewer, CARE_PERMISSION, helper)
     name = "back" if request.POST.get("do") == "back" else "away"
     return serve_action(
         request, build_person_subject(helper.person), build_absence_actions(request, helper)[name], name
     )
 
 
-def _describe(one: Candidate) -> str:
-    walk = _("步行时间未知") if one.guessed else _("步行 %(n)s 分钟") % {"n": minutes(one.walk)}
+def _describe_candidate(one: StandInCandidate) -> str:
+    walk = _("步行时间未知") if one.guessed else _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(one.walk)}
     return " · ".join(
         map(str, [one.helper.person.name, walk, *one.helper.when, *([_("户数已满")] if one.full else [])])
     )
 
 
-@declare_page_access(verb=VERB, post=True)
-def stand_in(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
     """Offer the possible stand-ins for a pair, nearest first; redirect to the stand-in's pair once one is asked."""
     viewer, now = request.viewer, timezone.now()
     pair = gate.get_visible_or_404(
         Pair.objects.select_related("person__place", "helper__person"), viewer, "read", uuid=uuid
     )
-    gate.require_permission(viewer, VERB, pair)
+    gate.require_permission(viewer, CARE_PERMISSION, pair)
     if asked := pair.stand_ins.filter(state__in=OPEN).first():
         return redirect("care:pair", asked.uuid)
-    free = candidates(pair, now) if pair.helper.away_until else []
+    free = list_stand_in_candidates(pair, now) if pair.helper.away_until else []
 
     def ask(form: StandInForm) -> str:
         helper = next((one.helper for one in free if str(one.helper.uuid) == form.cleaned_data["helper"]), None)
         if helper is None:
             raise Refusal(_("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
-        cover = absence.stand_in(pair=pair, helper=helper, extra=form.cleaned_data["extra"], by=viewer, now=now)
+        cover = absence.propose_stand_in(pair=pair, helper=helper, extra=form.cleaned_data["extra"], by=viewer, now=now)
         return reverse("care:pair", args=[cover.uuid])
 
     note = _("下一步征求双方意见，都愿意才开始替班。") if free else _("现在没有空闲的帮扶人，请先登记新的帮扶人。")
-    choices = [(str(one.helper.uuid), _describe(one)) for one in free[:ROWS]]
+    choices = [(str(one.helper.uuid), _describe_candidate(one)) for one in free[:ROWS]]
     action = Action(
         _("安排替班"),
         ask,
@@ -96,4 +96,4 @@ def stand_in(request: Request, uuid: UUID) -> HttpResponse:
         note=note if pair.helper.away_until else _("这一对的帮扶人没有请假，不用替班。"),
         success=_("已保存。下一步：征求双方意见。"),
     )
-    return serve_action(request, build_subject(pair, viewer), action)
+    return serve_action(request, build_pair_subject(pair, viewer), action)

@@ -12,9 +12,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import leaving
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.desk.subjects import build_person_subject, build_subject
-from mulin.apps.care.forms.needing import ApartForm, ApartFromForm
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.desk.subjects import build_pair_subject, build_person_subject
+from mulin.apps.care.forms.needing import AdvanceBanForm, BanForm
 from mulin.apps.care.models import Pair
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
@@ -23,7 +23,7 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Action, serve_action
 
 
-def _build_action(run: Callable[[Any], object], form: type[ApartForm]) -> Action:
+def _build_ban_action(run: Callable[[Any], object], form: type[BanForm]) -> Action:
     return Action(
         _("设置回避"),
         run,
@@ -34,30 +34,30 @@ def _build_action(run: Callable[[Any], object], form: type[ApartForm]) -> Action
     )
 
 
-@declare_page_access(verb=VERB, post=True)
-def apart(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff ban the two people of a pair from being paired, with a sealed reason."""
     viewer = request.viewer
     pair = gate.get_visible_or_404(Pair.objects.select_related("person", "helper__person"), viewer, "read", uuid=uuid)
-    gate.require_permission(viewer, VERB, pair)
+    gate.require_permission(viewer, CARE_PERMISSION, pair)
 
-    def keep_apart(form: ApartForm) -> str:
-        leaving.keep_apart(helper=pair.helper, person=pair.person, by=viewer, now=timezone.now(), **form.cleaned_data)
+    def keep_apart(form: BanForm) -> str:
+        leaving.ban_pairing(helper=pair.helper, person=pair.person, by=viewer, now=timezone.now(), **form.cleaned_data)
         return reverse("care:person", args=[pair.person.uuid])
 
-    return serve_action(request, build_subject(pair, viewer), _build_action(keep_apart, ApartForm))
+    return serve_action(request, build_pair_subject(pair, viewer), _build_ban_action(keep_apart, BanForm))
 
 
-@declare_page_access(verb=VERB, post=True)
-def beforehand(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff ban two people who were never proposed to each other from being paired."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
 
-    def keep_apart(form: ApartFromForm) -> None:
+    def keep_apart(form: AdvanceBanForm) -> None:
         data = form.cleaned_data
         other = resolve_person_field(form, "name", viewer, door=data["door"])
         why = {name: data[name] for name in ("side", "reason")}
-        leaving.keep_people_apart(one=row, other=other, by=viewer, now=timezone.now(), **why)
+        leaving.ban_pairing_between_people(one=row, other=other, by=viewer, now=timezone.now(), **why)
 
-    return serve_action(request, build_person_subject(row), _build_action(keep_apart, ApartFromForm))
+    return serve_action(request, build_person_subject(row), _build_ban_action(keep_apart, AdvanceBanForm))

@@ -14,11 +14,17 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, outcomes, visits
-from mulin.apps.care.actions.needing import VERB
-from mulin.apps.care.actions.wrong_person import move_visit
+from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.wrong_person import reassign_visit
 from mulin.apps.care.desk.pairs import list_follow_up_history
-from mulin.apps.care.desk.subjects import build_subject, log_looks, name_pair
-from mulin.apps.care.forms.visits import DeathForm, LeftForm, PauseForm, PeopleForm, ResultForm
+from mulin.apps.care.desk.subjects import build_pair_subject, format_pair_title, log_care_access
+from mulin.apps.care.forms.visits import (
+    DeathForm,
+    FollowUpResultForm,
+    LateCheckOutForm,
+    PauseVisitsForm,
+    ReassignVisitForm,
+)
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
@@ -29,13 +35,13 @@ from mulin.core.workbench import Action, Link, Record, serve_action, serve_recor
 Result = FollowUp.Result
 
 
-def _save_result(request: Request, row: FollowUp, now: datetime, form: ResultForm) -> str:
+def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
     """Save a follow-up's result and return the next URL; a hospital stay or death is saved there, with its date."""
     result, by = form.cleaned_data["result"], request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})
     if result in {Result.MISSING, Result.ESCALATED}:
-        again = outcomes.report_missing(row=row, escalate=result == Result.ESCALATED, by=by, now=now)
+        again = outcomes.report_resident_missing(row=row, escalate=result == Result.ESCALATED, by=by, now=now)
         said = _("已登记。这项待办仍是紧急的；再找不到就会上报。")
         if again.kind == FollowUp.Kind.MISSING:
             said = _("已上报，请马上打电话告诉%(name)s。") % {
@@ -43,29 +49,29 @@ def _save_result(request: Request, row: FollowUp, now: datetime, form: ResultFor
             }
         messages.warning(request, said)
         return reverse("care:follow_up", args=[again.uuid])
-    follow_ups.finish(row=row, result=result, by=by, now=now)
+    follow_ups.record_follow_up_result(row=row, result=result, by=by, now=now)
     messages.success(request, _("已保存。"))
     return reverse("care:pair", args=[row.pair.uuid])
 
 
-def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, Action]:
+def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, Action]:
     by, today, visit = request.viewer, to_local_date(now), row.visit
-    free = not follow_ups.involved(row, by)
+    free = not follow_ups.is_involved_in_follow_up(row, by)
     is_open, pair_url = free and row.done_at is None, reverse("care:pair", args=[row.pair.uuid])
 
-    def report_hospital(form: PauseForm) -> str:
-        outcomes.report_hospital(row=row, by=by, now=now, **form.cleaned_data)
+    def report_hospital(form: PauseVisitsForm) -> str:
+        outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
         return pair_url
 
     def report_death(form: DeathForm) -> str:
-        outcomes.report_death(row=row, by=by, now=now, **form.cleaned_data)
+        outcomes.report_resident_death(row=row, by=by, now=now, **form.cleaned_data)
         return reverse("people:person", args=[row.pair.person.uuid])
 
     actions = {
         "finish": Action(
             _("填结果"),
-            partial(_save_result, request, row, now),
-            partial(ResultForm, kind=row.kind),
+            partial(_save_follow_up_result, request, row, now),
+            partial(FollowUpResultForm, kind=row.kind),
             offered=is_open,
             note=_("没有找到人的，待办保持紧急，第二次就上报。住院或去世的，下一步填日期。")
             if row.kind in URGENT
@@ -77,7 +83,7 @@ def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, 
         ),
         "take": Action(
             _("认领"),
-            lambda _form: follow_ups.take_over(row=row, by=by, now=now),
+            lambda _form: follow_ups.take_over_follow_up(row=row, by=by, now=now),
             offered=is_open and not (row.owner and by.ref == f"login:{row.owner.uuid}"),
             note=_("这项待办转到您名下。"),
         ),
@@ -86,7 +92,7 @@ def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, 
         actions["hospital"] = Action(
             _("登记住院"),
             report_hospital,
-            partial(PauseForm, initial={"until": today + timedelta(days=7)}),
+            partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
             offered=is_open,
             note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
             success=_("已登记住院，走访暂停。"),
@@ -104,17 +110,21 @@ def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, 
     if visit is None:
         return actions
 
-    def end_visit(form: LeftForm) -> str:
-        visits.end_late(visit=visit, by=by, now=now, **form.cleaned_data)
+    def end_visit(form: LateCheckOutForm) -> str:
+        visits.end_visit_retroactively(visit=visit, by=by, now=now, **form.cleaned_data)
         return pair_url
 
     def ask_again(_form: object) -> str:
-        visits.ask_again(visit=visit, by=by, now=now)
+        visits.undo_visit_denial(visit=visit, by=by, now=now)
         return pair_url
 
     return actions | {
         "left": Action(
-            _("补记签退"), end_visit, LeftForm, offered=free and visit.left_open, note=_("补记以后还要另一位同事核实。")
+            _("补记签退"),
+            end_visit,
+            LateCheckOutForm,
+            offered=free and visit.left_open,
+            note=_("补记以后还要另一位同事核实。"),
         ),
         "again": Action(
             _("重新核实"),
@@ -125,8 +135,8 @@ def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, 
     }
 
 
-@declare_page_access(verb=VERB, post=True)
-def follow_up(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     """Show a follow-up: its cause, its assignee, whom to telephone, and what was done."""
     viewer, now = request.viewer, timezone.now()
     rows = FollowUp.objects.select_related("pair__person__place", "pair__helper__person__place", "visit", "owner")
@@ -134,20 +144,20 @@ def follow_up(request: Request, uuid: UUID) -> HttpResponse:
     pair = row.pair
 
     def build_context() -> dict[str, Any]:
-        log_looks([pair.person, pair.helper.person], viewer, "phone")
+        log_care_access([pair.person, pair.helper.person], viewer, "phone")
         related = pair.follow_ups.filter(visit=row.visit).select_related("owner").order_by("-pk")
         return {
             "row": row,
             "pair": pair,
             "urgent": row.kind in URGENT,
-            "involved": follow_ups.involved(row, viewer),
+            "involved": follow_ups.is_involved_in_follow_up(row, viewer),
             "history": list(list_follow_up_history(related)),
         }
 
     record = Record(
         title=_("%(act)s：%(subject)s") % {"act": pair.person.name, "subject": row.get_kind_display()},
         url=request.path,
-        parent=Link(name_pair(pair), reverse("care:pair", args=[pair.uuid])),
+        parent=Link(format_pair_title(pair), reverse("care:pair", args=[pair.uuid])),
         template="care/follow_up.html",
         facts="care/follow_up_facts.html",
         context=build_context,
@@ -155,30 +165,30 @@ def follow_up(request: Request, uuid: UUID) -> HttpResponse:
     links = []
     if row.visit and row.kind == FollowUp.Kind.DENIED and row.done_at is None:
         links.append(Link(_("更正走访对象"), reverse("care:wrong_person", args=[row.visit.uuid])))
-    return serve_record(request, record, _build_actions(request, row, now), next_step="finish", links=links)
+    return serve_record(request, record, _build_follow_up_actions(request, row, now), next_step="finish", links=links)
 
 
-@declare_page_access(verb=VERB, post=True)
-def wrong_person(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff reassign a visit to the right resident or helper."""
     viewer, now = request.viewer, timezone.now()
     rows = Visit.objects.select_related("pair__person__place", "pair__helper__person")
     row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
-    gate.require_permission(viewer, VERB, row)
+    gate.require_permission(viewer, CARE_PERMISSION, row)
 
-    def move(form: PeopleForm) -> str:
+    def move(form: ReassignVisitForm) -> str:
         person = resolve_person_field(form, "person", viewer) if form.cleaned_data["person"] else row.pair.person
         helper = resolve_person_field(form, "helper", viewer) if form.cleaned_data["helper"] else row.pair.helper.person
-        moved = move_visit(visit=row, helper=helper, person=person, by=viewer, now=now)
+        moved = reassign_visit(visit=row, helper=helper, person=person, by=viewer, now=now)
         return reverse("care:pair", args=[moved.pair.uuid])
 
     action = Action(
         _("更正走访对象"),
         move,
-        PeopleForm,
+        ReassignVisitForm,
         note=_("已计入的时长整笔冲销，更正后重新核实、审核。公开台账记下更正过一次，只写编号，不写姓名。"),
         success=_("已更正，这次走访记在这两位名下。"),
         button=_("更正"),
         intro="care/visit.html",
     )
-    return serve_action(request, build_subject(row.pair, viewer, visit=row), action)
+    return serve_action(request, build_pair_subject(row.pair, viewer, visit=row), action)

@@ -16,16 +16,21 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import emergency
 from mulin.apps.care.actions import near as actions
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.desk.rolls import build_place_filters
-from mulin.apps.care.desk.subjects import build_phone_cell, link_overview, log_looks, log_rows
-from mulin.apps.care.forms.near import ContactForm, GlassForm
+from mulin.apps.care.desk.subjects import (
+    build_overview_link,
+    build_phone_cell,
+    build_row_access_logger,
+    log_care_access,
+)
+from mulin.apps.care.forms.near import ContactForm, EmergencyAccessForm
 from mulin.apps.care.models import Contact, Emergency
 from mulin.apps.care.queries import near as queries
-from mulin.apps.care.queries.mine import helpers_of
-from mulin.apps.care.queries.pairs import needs_of
-from mulin.apps.care.rules.codes import NEEDS, TIPS, told
-from mulin.apps.care.table import ask_table, contact_table
+from mulin.apps.care.queries.mine import list_current_helpers
+from mulin.apps.care.queries.pairs import load_current_assessments
+from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
+from mulin.apps.care.table import export_contact_request_rows, export_contact_rows
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
@@ -55,15 +60,15 @@ ROWS = 20
 CONTACTS = gettext_lazy("公示联系人")
 
 
-@declare_page_access(verb=VERB, post=True)
-def contacts(request: Request) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def list_household_contacts(request: Request) -> HttpResponse:
     """List the current household contacts in the viewer's places, with a form to appoint another."""
     viewer, now = request.viewer, timezone.now()
 
     def add(form: ContactForm) -> None:
         data = {name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}}
         photo = data.pop("photo")
-        actions.name_contact(place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **data)
+        actions.appoint_contact(place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **data)
 
     def link_end(row: Contact, label: str, **query: str) -> Cell:
         return Cell(label, href=reverse("care:end_contact", args=[row.uuid], query=query))
@@ -71,15 +76,15 @@ def contacts(request: Request) -> HttpResponse:
     action = Action(
         _("新增联系人"),
         add,
-        partial(ContactForm, communities=list_permitted_communities(viewer, VERB)),
+        partial(ContactForm, communities=list_permitted_communities(viewer, CARE_PERMISSION)),
         note=_("姓名和电话在“有事找谁”公开，也印在门卡上。"),
         icon="plus",
     )
-    rows = Contact.objects.filter(viewer.build_scope_filter(VERB), ends_on=None).select_related("place")
+    rows = Contact.objects.filter(viewer.build_scope_filter(CARE_PERMISSION), ends_on=None).select_related("place")
     listing = Listing(
         title=CONTACTS,
         subtitle=_("居民在“有事找谁”和门卡上看到的。网格员在“网格”里指定就行"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=rows.order_by("place_path", "role", "pk"),
         filters=[
             SearchFilter(_("姓名"), ["name"]),
@@ -97,44 +102,48 @@ def contacts(request: Request) -> HttpResponse:
         actions={"add": action},
         primary="add",
         default_post="add",
-        export=Export(NOBODY, contact_table),
+        export=Export(NOBODY, export_contact_rows),
         empty=_("还没有公示联系人"),
     )
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=VERB, post=True)
-def end_contact(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff end a contact's appointment, or delete only the contact's photo."""
     by, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
-    gate.require_permission(by, VERB, row)
+    gate.require_permission(by, CARE_PERMISSION, row)
     if "photo" in {request.POST.get("only"), request.GET.get("only")}:
-        label, run, note = _("删除照片"), actions.drop_photo, _("照片连文件一起删掉，找不回来。")
+        label, run, note = _("删除照片"), actions.delete_contact_photo, _("照片连文件一起删掉，找不回来。")
     else:
-        label, run, note = _("取消公示"), actions.end_contact, _("居民不再看到这位联系人，照片一并删除，不能撤回。")
+        label, run, note = (
+            _("取消公示"),
+            actions.end_contact_appointment,
+            _("居民不再看到这位联系人，照片一并删除，不能撤回。"),
+        )
     url = reverse("care:contacts")
     action = Action(label, lambda _form: run(contact=row, by=by, now=now), note=note)
     return serve_action(request, ActionSubject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
 
 
-@declare_page_access(verb=VERB, post=True)
-def asks(request: Request) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def list_contact_requests(request: Request) -> HttpResponse:
     """List the residents waiting to be contacted; their waiting time feeds a public indicator."""
     viewer, now = request.viewer, timezone.now()
     if request.method == "POST":
         uuid = request.POST.get("ask") or request.GET.get("ask")
-        row = next((one for one in queries.open_asks(viewer) if str(one.uuid) == uuid), None)
+        row = next((one for one in queries.select_open_contact_requests(viewer) if str(one.uuid) == uuid), None)
         if row is not None:
-            actions.answered(asked=row, by=viewer, now=now)
+            actions.mark_contact_request_answered(asked=row, by=viewer, now=now)
             messages.success(request, _("已登记回电。"))
         return redirect("care:asks")
     listing = Listing(
         title=gettext_lazy("待回电"),
         subtitle=_("居民请人联系。超过一天的，公开统计"),
-        parent=link_overview(),
-        rows=queries.open_asks(viewer),
-        prepare=log_rows(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
+        parent=build_overview_link(),
+        rows=queries.select_open_contact_requests(viewer),
+        prepare=build_row_access_logger(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
         filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
         columns=[
             Column(_("居民"), lambda row: Cell(row.person.name, note=row.person.place.title)),
@@ -147,7 +156,7 @@ def asks(request: Request) -> HttpResponse:
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "person__uuid"), "address", gettext_noop("导出等回音的名单")
             ),
-            ask_table,
+            export_contact_request_rows,
         ),
         empty=_("没有待回电的居民"),
         per_page=ROWS,
@@ -155,26 +164,26 @@ def asks(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=VERB, get=False, post=True)
-def ask_for(request: Request, uuid: UUID, contact: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, get=False, post=True)
+def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) -> HttpResponse:
     """Record that a resident asked at the counter for a contact to get in touch."""
     viewer = request.viewer
     person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
-    row = queries.get_contact(contact, person, viewer)
+    row = queries.get_contact_or_404(contact, person, viewer)
     with refusal_as_message(request, messages.WARNING):
-        actions.ask(contact=row, person=person, by=viewer, now=timezone.now())
+        actions.create_contact_request(contact=row, person=person, by=viewer, now=timezone.now())
         messages.success(request, _("已登记，一天之内回电。"))
     return redirect("care:person", uuid)
 
 
 @declare_page_access(verb=emergency.EMERGENCY, post=True)
-def glass(request: Request) -> HttpResponse:
+def list_emergency_accesses(request: Request) -> HttpResponse:
     """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
     viewer, now = request.viewer, timezone.now()
-    waiting = set(queries.to_look_at(viewer).values_list("pk", flat=True))
+    waiting = set(queries.select_emergencies_to_review(viewer).values_list("pk", flat=True))
 
-    def open_door(form: GlassForm) -> str:
-        row = emergency.break_glass(person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now)
+    def open_door(form: EmergencyAccessForm) -> str:
+        row = emergency.open_emergency_access(person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now)
         return reverse("care:opened", args=[row.uuid])
 
     def name_openers(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
@@ -188,7 +197,7 @@ def glass(request: Request) -> HttpResponse:
     action = Action(
         _("调阅一户"),
         open_door,
-        partial(GlassForm, communities=list_communities()),
+        partial(EmergencyAccessForm, communities=list_communities()),
         note=_("可以查看一天门牌、电话和注意事项。调阅会记入公开台账，当地的书记要复核。"),
         success="",
         icon="triangle-alert",
@@ -196,7 +205,7 @@ def glass(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("紧急调阅"),
         subtitle=_("有人有危险，又不在您负责的社区"),
-        rows=queries.opened(viewer),
+        rows=queries.select_emergency_accesses(viewer),
         prepare=name_openers,
         filters=[
             ChoiceFilter("reason", _("调阅事由"), Emergency.Reason.choices),
@@ -219,29 +228,29 @@ def glass(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=emergency.EMERGENCY, post=True)
-def opened(request: Request, uuid: UUID) -> HttpResponse:
+def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     """Show the household details that an emergency access opened for a day; a second person reviews it here."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     parent = Link(_("紧急调阅"), reverse("care:glass"))
 
     def review(_form: object) -> str:
-        emergency.look_at(emergency=row, by=viewer, now=now)
+        emergency.review_emergency_access(emergency=row, by=viewer, now=now)
         return parent.href
 
     def build_context() -> dict[str, Any]:
-        helpers, why = helpers_of(row.person), gettext_noop("紧急查看")
-        log_looks([row.person], viewer, "care", why)
-        log_looks((one.person for one in helpers), viewer, "phone", why)
+        helpers, why = list_current_helpers(row.person), gettext_noop("紧急查看")
+        log_care_access([row.person], viewer, "care", why)
+        log_care_access((one.person for one in helpers), viewer, "phone", why)
         stands, who = (
-            needs_of([row.person_id]).get(row.person_id),
+            load_current_assessments([row.person_id]).get(row.person_id),
             get_public_actor_names([row.opened_by]).get(row.opened_by, ""),
         )
         history = [TimelineItem(row.seen_at, _("已复核"))] if row.seen_at else []
         return {
             "row": row,
-            "needs": told(stands.needs, NEEDS) if stands else [],
-            "tips": told(stands.tips, TIPS) if stands else [],
+            "needs": list_code_labels(stands.needs, NEEDS) if stands else [],
+            "tips": list_code_labels(stands.tips, TIPS) if stands else [],
             "helpers": helpers,
             "history": [
                 *history,
@@ -252,7 +261,7 @@ def opened(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("复核"),
         review,
-        offered=queries.to_look_at(viewer).filter(pk=row.pk).exists(),
+        offered=queries.select_emergencies_to_review(viewer).filter(pk=row.pk).exists(),
         note=_("确认您已了解这次调阅的事由。"),
         icon="check",
     )

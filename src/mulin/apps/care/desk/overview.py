@@ -13,12 +13,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.desk import rolls
-from mulin.apps.care.desk.subjects import log_looks
+from mulin.apps.care.desk.subjects import log_care_access
 from mulin.apps.care.models import Assessment, Pair
 from mulin.apps.care.queries import near, pairs, week
-from mulin.apps.care.queries.due import why
+from mulin.apps.care.queries.due import list_at_risk_reasons
 from mulin.apps.care.rules.codes import RISKS
-from mulin.apps.care.table import home_table
+from mulin.apps.care.table import export_household_rows
 from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
@@ -50,26 +50,26 @@ LISTS = {
 }
 
 
-class Line(NamedTuple):
+class OverviewRow(NamedTuple):
     """A row of the care overview: a pair, or an unpaired resident's assessment, with the current assessment."""
 
     row: Any
     stands: Assessment | None
 
 
-def _show_due(line: Line, which: str, today: date) -> Cell:
+def _build_visit_due_cell(line: OverviewRow, which: str, today: date) -> Cell:
     pair = line.row
     if pair.state != Pair.State.ACTIVE:
         return Cell(_("待双方确认"))
     if line.stands and line.stands.paused_until:
         return Cell(_("暂停走访"), style="tag")
     due = build_due_cell(pair.next_due, today)
-    reasons = why(pair, today) if which == pairs.SOON else ()
+    reasons = list_at_risk_reasons(pair, today) if which == pairs.SOON else ()
     return Cell(due.text, note=due.note, style=due.style, tags=tuple((reason, "gold") for reason in reasons))
 
 
-def _build_columns(which: str, today: date) -> list[Column]:
-    def show_name(line: Line) -> Cell:
+def _build_overview_columns(which: str, today: date) -> list[Column]:
+    def show_name(line: OverviewRow) -> Cell:
         page, uuid = ("person", line.row.person.uuid) if which == pairs.ALONE else ("pair", line.row.uuid)
         return Cell(line.row.person.name, href=reverse(f"care:{page}", args=[uuid]))
 
@@ -83,38 +83,38 @@ def _build_columns(which: str, today: date) -> list[Column]:
     return [
         *columns,
         Column(_("帮扶人"), "row__helper__person__name", sort="helper__person__name"),
-        Column(_("走访时限"), lambda line: _show_due(line, which, today), sort="next_due"),
+        Column(_("走访时限"), lambda line: _build_visit_due_cell(line, which, today), sort="next_due"),
     ]
 
 
-def _filter_risks(rows: QuerySet[Any], risks: list[str]) -> QuerySet[Any]:
+def _filter_by_risk(rows: QuerySet[Any], risks: list[str]) -> QuerySet[Any]:
     return rows.filter(person__in=Assessment.objects.filter(ended_at=None, risk__in=risks).values("person"))
 
 
-def _disclose(rows: QuerySet[Any]) -> Disclosure:
+def _build_export_disclosure(rows: QuerySet[Any]) -> Disclosure:
     columns = ("person__uuid", "helper__person__uuid") if rows.model is Pair else ("person__uuid",)
     return Disclosure(iter_column_uuids(rows, *columns), "care", gettext_noop("导出帮扶登记表"))
 
 
-def _list_piles(viewer: Viewer, counts: pairs.Counts, now: datetime) -> list[tuple[str, int, str]]:
-    to_confirm, slips = week.waiting(viewer, now)
+def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -> list[tuple[str, int, str]]:
+    to_confirm, slips = week.count_pending_visits(viewer, now)
     return [
         (_("待安排走访"), counts.due, reverse("care:week")),
         (_("待录入回条"), slips, reverse("care:slips")),
         (_("待核实走访"), to_confirm, reverse("care:confirming")),
         (_("待登记意见"), counts.asked, reverse("care:answers")),
-        (_("待回电"), near.open_asks(viewer).count(), reverse("care:asks")),
+        (_("待回电"), near.select_open_contact_requests(viewer).count(), reverse("care:asks")),
     ]
 
 
-@declare_page_access(verb=pairs.VERB)
-def desk(request: Request) -> HttpResponse:
+@declare_page_access(verb=pairs.CARE_PERMISSION)
+def show_care_overview(request: Request) -> HttpResponse:
     """Show one of the staff lists of pairs, logging access to each listed resident's needs."""
     if sister := {"helpers": rolls.list_helpers, "visits": rolls.list_visits}.get(request.GET.get("list", "")):
         return sister(request)  # they were exported from here before they had pages
     viewer, now = request.viewer, timezone.now()
     today, which = to_local_date(now), request.GET.get("show", "")
-    which, counts = which if which in LISTS else pairs.ALL, pairs.counts(viewer, today)
+    which, counts = which if which in LISTS else pairs.ALL, pairs.count_managed_pairs(viewer, today)
     numbers = {
         pairs.ALL: counts.active,
         pairs.LATE: counts.late,
@@ -123,16 +123,21 @@ def desk(request: Request) -> HttpResponse:
         pairs.FAR: counts.far,
     }
 
-    def prepare(rows: list[Any]) -> list[Line]:
-        log_looks((row.person for row in rows), viewer)
-        known = pairs.needs_of(row.person_id for row in rows)
-        return [Line(row, known.get(row.person_id)) for row in rows]
+    def prepare(rows: list[Any]) -> list[OverviewRow]:
+        log_care_access((row.person for row in rows), viewer)
+        known = pairs.load_current_assessments(row.person_id for row in rows)
+        return [OverviewRow(row, known.get(row.person_id)) for row in rows]
 
     names = ["person__name", "person__place__name", *([] if which == pairs.ALONE else ["helper__person__name"])]
-    grids, columns = GridListing(request, pairs.VERB, "person__place_path"), _build_columns(which, today)
+    grids, columns = (
+        GridListing(request, pairs.CARE_PERMISSION, "person__place_path"),
+        _build_overview_columns(which, today),
+    )
     listing = Listing(
         title=gettext_lazy("结对帮扶"),
-        rows=pairs.alone(viewer) if which == pairs.ALONE else pairs.listed(viewer, which, today),
+        rows=pairs.select_unpaired_assessments(viewer)
+        if which == pairs.ALONE
+        else pairs.select_pairs_for_list(viewer, which, today),
         prepare=prepare,
         views=[
             ListTab(label, "?" if name == pairs.ALL else f"?show={name}", numbers.get(name))
@@ -141,15 +146,18 @@ def desk(request: Request) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("姓名或门牌"), names),
-            ChoiceFilter("risk", _("关注等级"), RISKS.items(), apply=_filter_risks),
+            ChoiceFilter("risk", _("关注等级"), RISKS.items(), apply=_filter_by_risk),
             *rolls.build_place_filters(viewer, "person__place_path"),
             grids.build_filter(),
         ],
         columns=[*columns[:2], grids.build_column(lambda line: line.row.person.place_path), *columns[2:]],
-        export=Export(_disclose, home_table),
+        export=Export(_build_export_disclosure, export_household_rows),
         links=[Link(_("帮扶人"), reverse("care:helpers")), Link(_("走访记录"), reverse("care:visits"))],
         primary=Link(_("结对方案"), reverse("care:runs"), "hand-heart"),
         per_page=ROWS,
     )
-    context = {"piles": _list_piles(viewer, counts, now), "opened": near.to_look_at(viewer).count()}
+    context = {
+        "piles": _list_work_queues(viewer, counts, now),
+        "opened": near.select_emergencies_to_review(viewer).count(),
+    }
     return serve_list(request, listing, "care/desk.html", context)

@@ -21,14 +21,14 @@ from mulin.apps.care import paper
 from mulin.apps.care.actions import resuming, visits
 from mulin.apps.care.actions.pairing import HELPER, HOME
 from mulin.apps.care.desk.people import build_pause_actions
-from mulin.apps.care.desk.rolls import name_state
-from mulin.apps.care.desk.subjects import link_overview, log_looks, name_pair
-from mulin.apps.care.forms.visits import EndForm, PlanForm, SideForm, VisitForm
+from mulin.apps.care.desk.rolls import describe_visit_state
+from mulin.apps.care.desk.subjects import build_overview_link, format_pair_title, log_care_access
+from mulin.apps.care.forms.visits import PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
-from mulin.apps.care.queries.due import on_duty
-from mulin.apps.care.queries.pairs import RUNNING, VERB, needs_of
-from mulin.apps.care.rules.codes import NEEDS, TIPS, told
-from mulin.apps.care.views.doing import do, say_planned
+from mulin.apps.care.queries.due import filter_pairs_owing_visit
+from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current_assessments
+from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
+from mulin.apps.care.views.doing import dispatch_pair_button, flash_visit_planned
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import way_back
@@ -39,12 +39,12 @@ from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_c
 VISITS = 12
 
 
-def _get(request: Request, uuid: UUID) -> Pair:
+def _get_pair_or_404(request: Request, uuid: UUID) -> Pair:
     viewer = request.viewer
     pair = gate.get_visible_or_404(
         Pair.objects.select_related("person__place", "helper__person__place"), viewer, "read", uuid=uuid
     )
-    gate.require_permission(viewer, VERB, pair)
+    gate.require_permission(viewer, CARE_PERMISSION, pair)
     return pair
 
 
@@ -59,7 +59,7 @@ def list_follow_up_history(rows: Iterable[FollowUp]) -> Iterator[TimelineItem]:
         yield TimelineItem(row.raised_at, row.get_kind_display(), who, href=href, icon="triangle-alert", tone=tone)
 
 
-def _list_history(row: Pair, made: Iterable[Visit], followed: Iterable[FollowUp]) -> list[TimelineItem]:
+def _list_pair_history(row: Pair, made: Iterable[Visit], followed: Iterable[FollowUp]) -> list[TimelineItem]:
     steps = (
         (row.ended_at, _("结对结束：%(why)s") % {"why": row.get_end_display()}),
         (row.began_at, _("开始结对")),
@@ -72,36 +72,41 @@ def _list_history(row: Pair, made: Iterable[Visit], followed: Iterable[FollowUp]
         title = _("走访：%(service)s") % {"service": visit.get_service_display()}
         # A cancelled visit may have been planned for the future; the history must not run ahead of now.
         at = visit.began_at or min(visit.starts_at, timezone.now())
-        items.append(TimelineItem(at, title, name_state(visit), visit.get_outcome_display(), icon="door-open"))
+        items.append(
+            TimelineItem(at, title, describe_visit_state(visit), visit.get_outcome_display(), icon="door-open")
+        )
     items += [TimelineItem(at, title, icon="handshake") for at, title in steps if at]
     return sorted(items, key=lambda item: item.at or row.made_at, reverse=True)
 
 
-def _build_actions(request: Request, row: Pair, stands: Assessment | None, now: datetime) -> dict[str, Action]:
+def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, now: datetime) -> dict[str, Action]:
     """Build a pair's staff actions; all but planning use the same handlers as the residents' buttons."""
     by, asked, active = request.viewer, row.state == Pair.State.PROPOSED, row.state == Pair.State.ACTIVE
     sides = {HOME: row.person.name, HELPER: row.helper.person.name}
     silent = {side: sides[side] for side, yes in ((HOME, row.home_yes_at), (HELPER, row.helper_yes_at)) if not yes}
     visit = {"visit": request.GET.get("visit", "")}
 
-    def plan(form: PlanForm) -> None:
-        visits.plan(pair=row, by=by, now=now, **form.cleaned_data)
-        say_planned(request, form.cleaned_data["starts_at"])
+    def plan(form: PlanVisitForm) -> None:
+        visits.plan_visit(pair=row, by=by, now=now, **form.cleaned_data)
+        flash_visit_planned(request, form.cleaned_data["starts_at"])
 
     def press_button(name: str, _form: object) -> None:
         data = request.POST.copy()
         data["do"] = name
-        messages.success(request, do(pair=row, data=data, by=by, now=now))
+        messages.success(request, dispatch_pair_button(pair=row, data=data, by=by, now=now))
 
     def button(name: str, label: str, **more: Any) -> tuple[str, Action]:
         return name, Action(label, partial(press_button, name), success="", **more)
 
     of_visit = partial(button, form=partial(VisitForm, initial=visit), in_menu=False, intro="care/visit.html")
-    either, back_until = partial(SideForm, sides=sides), way_back.find_undo_deadline(resuming.wished_at(row), now)
+    either, back_until = (
+        partial(PairSideForm, sides=sides),
+        way_back.find_undo_deadline(resuming.find_voluntary_end_time(row), now),
+    )
     planning = Action(
         _("安排走访"),
         plan,
-        partial(PlanForm, needs=stands.needs if stands else ""),
+        partial(PlanVisitForm, needs=stands.needs if stands else ""),
         offered=active and not (stands and stands.paused_until),
         note=_("双方都会收到通知。"),
         success="",
@@ -113,7 +118,7 @@ def _build_actions(request: Request, row: Pair, stands: Assessment | None, now: 
             button(
                 "yes",
                 _("登记同意"),
-                form=partial(SideForm, sides=silent),
+                form=partial(PairSideForm, sides=silent),
                 offered=asked and bool(silent),
                 note=_("双方都同意，当天开始结对。"),
                 icon="check",
@@ -138,7 +143,10 @@ def _build_actions(request: Request, row: Pair, stands: Assessment | None, now: 
             button("allow", _("允许再次配对"), offered=row.parted and not back_until, note=_("须双方都同意。")),
             of_visit("begin", _("登记到达"), note=_("帮扶人来电说已到达的，由您登记。")),
             of_visit(
-                "end", _("登记走访结果"), form=partial(EndForm, initial=visit), note=_("之后还要另一位同事核实。")
+                "end",
+                _("登记走访结果"),
+                form=partial(VisitOutcomeForm, initial=visit),
+                note=_("之后还要另一位同事核实。"),
             ),
             of_visit("cancel", _("取消走访"), note=_("双方都会收到通知，走访时限不变。")),
             of_visit("not-so", _("登记走访不属实"), note=_("本人说没有人来过。时长不计，并转同事跟进。")),
@@ -146,7 +154,7 @@ def _build_actions(request: Request, row: Pair, stands: Assessment | None, now: 
     )
 
 
-def _list_links(row: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
+def _list_pair_links(row: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
     def link(label: str, name: str, icon: str = "") -> Link:
         return Link(label, reverse(f"care:{name}", args=[row.uuid]), icon, _("打印") if icon else "")
 
@@ -159,11 +167,11 @@ def _list_links(row: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
         yield link(pgettext("button", "打印走访回条"), "slip", "printer")
 
 
-@declare_page_access(verb=VERB, post=True)
-def pair(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pair to staff: both sides, the planned visits and the history."""
-    viewer, now, row = request.viewer, timezone.now(), _get(request, uuid)
-    today, stands = to_local_date(now), needs_of([row.person_id]).get(row.person_id)
+    viewer, now, row = request.viewer, timezone.now(), _get_pair_or_404(request, uuid)
+    today, stands = to_local_date(now), load_current_assessments([row.person_id]).get(row.person_id)
     followed = list(row.follow_ups.select_related("owner").order_by(F("done_at").desc(nulls_first=True))[:VISITS])
     latest = list(row.visits.order_by("-starts_at", "-pk")[:VISITS])
     waiting = next((one for one in followed if one.done_at is None), None)
@@ -171,33 +179,33 @@ def pair(request: Request, uuid: UUID) -> HttpResponse:
     chosen = next((one for one in latest if str(one.uuid) == request.GET.get("visit")), None)
 
     def build_context() -> dict[str, Any]:
-        log_looks([row.person, row.helper.person], viewer)
-        owed = on_duty(Pair.objects.filter(pk=row.pk), today).exists()
+        log_care_access([row.person, row.helper.person], viewer)
+        owed = filter_pairs_owing_visit(Pair.objects.filter(pk=row.pk), today).exists()
         return {
             "pair": row,
             "today": today,
             "due": build_due_cell(row.next_due, today) if owed else None,
             "stands": stands,
-            "needs": told(stands.needs, NEEDS) if stands else [],
-            "tips": told(stands.tips, TIPS) if stands else [],
+            "needs": list_code_labels(stands.needs, NEEDS) if stands else [],
+            "tips": list_code_labels(stands.tips, TIPS) if stands else [],
             "waiting": waiting,
             "running": [one for one in latest[::-1] if one.state in RUNNING],
             "ended": [one for one in latest if one.ended_at],
             "visit": chosen,
-            "history": _list_history(row, (one for one in latest if one.state not in RUNNING), followed),
+            "history": _list_pair_history(row, (one for one in latest if one.state not in RUNNING), followed),
         }
 
     record = Record(
-        title=name_pair(row),
+        title=format_pair_title(row),
         url=request.path,
-        parent=link_overview(),
+        parent=build_overview_link(),
         template="care/pair.html",
         facts="care/pair_facts.html",
         context=build_context,
         default_post="plan",
         dated=chosen or row,
     )
-    actions = _build_actions(request, row, stands, now)
+    actions = _build_pair_actions(request, row, stands, now)
     if row.state == Pair.State.ACTIVE:
         actions |= build_pause_actions(request, row.person, stands)
     next_step: str | Link = "yes" if row.state == Pair.State.PROPOSED else "plan"
@@ -208,26 +216,30 @@ def pair(request: Request, uuid: UUID) -> HttpResponse:
     elif stands and stands.paused_until:
         next_step = "resume"
     uncovered = row.state == Pair.State.ACTIVE and row.helper.away_until is not None and row.last_on is None
-    return serve_record(request, record, actions, next_step=next_step, links=_list_links(row, needs_stand_in=uncovered))
+    return serve_record(
+        request, record, actions, next_step=next_step, links=_list_pair_links(row, needs_stand_in=uncovered)
+    )
 
 
-@declare_page_access(verb=VERB, get=False, post=True)
-def act(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, get=False, post=True)
+def submit_pair_action(request: Request, uuid: UUID) -> HttpResponse:
     """Perform a pair action that has no form fields, on behalf of one side."""
-    row = _get(request, uuid)
+    row = _get_pair_or_404(request, uuid)
     with refusal_as_message(request, messages.WARNING):
-        messages.success(request, do(pair=row, data=request.POST, by=request.viewer, now=timezone.now()))
+        messages.success(
+            request, dispatch_pair_button(pair=row, data=request.POST, by=request.viewer, now=timezone.now())
+        )
     return redirect("care:pair", uuid)
 
 
-@declare_page_access(verb=VERB)
-def letters(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION)
+def download_pair_letters(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the letters that ask both sides of a pair to agree."""
-    now, row = timezone.now(), _get(request, uuid)
-    return paper.letters([row], needs_of([row.person_id]), today=to_local_date(now))
+    now, row = timezone.now(), _get_pair_or_404(request, uuid)
+    return paper.render_pair_letters([row], load_current_assessments([row.person_id]), today=to_local_date(now))
 
 
-@declare_page_access(verb=VERB)
-def slip(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION)
+def download_visit_slip(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the slip that a helper takes along on a visit."""
-    return paper.slips(request, [_get(request, uuid)])
+    return paper.render_visit_slips(request, [_get_pair_or_404(request, uuid)])

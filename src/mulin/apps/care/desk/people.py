@@ -18,13 +18,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.care import paper
 from mulin.apps.care.actions import leaving, needing, outcomes
 from mulin.apps.care.desk.absence import build_absence_actions
-from mulin.apps.care.desk.subjects import link_overview, log_looks, name_pair
-from mulin.apps.care.forms.needing import WORDING, NeedForm, OfferForm, as_typed
-from mulin.apps.care.forms.visits import PauseForm
+from mulin.apps.care.desk.subjects import build_overview_link, format_pair_title, log_care_access
+from mulin.apps.care.forms.needing import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
+from mulin.apps.care.forms.visits import PauseVisitsForm
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
-from mulin.apps.care.queries.mine import helpers_of
-from mulin.apps.care.queries.near import nearest
-from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS, told
+from mulin.apps.care.queries.mine import list_current_helpers
+from mulin.apps.care.queries.near import list_nearest_contacts
+from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS, list_code_labels
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
@@ -33,13 +33,13 @@ from mulin.core.people.queries import has_consented
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
-VERB = needing.VERB
+CARE_PERMISSION = needing.CARE_PERMISSION
 
 
-def _get(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
+def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
     viewer = request.viewer
     # More people may read a person than her needs, so the verb must hold where she lives.
-    rows = Person.objects.filter(viewer.build_scope_filter(VERB)).select_related("place", "helper")
+    rows = Person.objects.filter(viewer.build_scope_filter(CARE_PERMISSION)).select_related("place", "helper")
     return viewer, gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
 
 
@@ -51,7 +51,7 @@ def build_pause_actions(request: Request, row: Person, stands: Assessment | None
         "pause": Action(
             _("延长暂停") if paused else _("暂停走访"),
             lambda form: outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
-            partial(PauseForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
+            partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
             offered=stands is not None and row.left_on is None,
             note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
         ),
@@ -68,17 +68,17 @@ def build_pause_actions(request: Request, row: Person, stands: Assessment | None
 def build_need_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that assess a resident's needs, pause the visits and end the care."""
     by, now = request.viewer, timezone.now()
-    typed = as_typed(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
+    typed = build_form_initial(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
     typed = {name: value for name, value in typed.items() if value is not None}
 
-    def build_form(*data: Any) -> NeedForm:
-        return NeedForm(
+    def build_form(*data: Any) -> AssessmentForm:
+        return AssessmentForm(
             *data, initial=typed, today=to_local_date(now), agreed=has_consented(row, Purpose.CARE, now=now)
         )
 
-    def assess(form: NeedForm) -> None:
-        wording = str(WORDING) if form.cleaned_data.get("agreed") else ""
-        needing.assess(person=row, said=form.said(), wording=wording, by=by, now=now)
+    def assess(form: AssessmentForm) -> None:
+        wording = str(CONSENT_WORDING) if form.cleaned_data.get("agreed") else ""
+        needing.record_assessment(person=row, said=form.said(), wording=wording, by=by, now=now)
 
     return {
         "assess": Action(
@@ -94,7 +94,7 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
         **build_pause_actions(request, row, stands),
         "manages": Action(
             _("结束帮扶"),
-            lambda _form: leaving.needs_nobody(person=row, by=by, now=now),
+            lambda _form: leaving.record_help_not_needed(person=row, by=by, now=now),
             offered=stands is not None and row.left_on is None,
             note=_("结对都结束，已安排的走访取消，双方都会收到通知。不能撤回，以后需要时重新登记。"),
         ),
@@ -105,18 +105,18 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     by, now = request.viewer, timezone.now()
 
     def leave(_form: object) -> str:
-        run = leaving.leave(
+        run = leaving.retire_helper(
             helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=row), by=by, now=now
         )
         messages.success(request, _("已退出，下面是接替方案。") if run else _("已保存。"))
         return reverse("care:run", args=[run.uuid]) if run else ""
 
-    typed = as_typed(helper, ("skills", "dialects", "slots")) if helper else {}
+    typed = build_form_initial(helper, ("skills", "dialects", "slots")) if helper else {}
     return {
         "enlist": Action(
             _("编辑帮扶人登记") if helper else _("登记为帮扶人"),
-            lambda form: needing.enlist(person=row, said=form.said(), by=by, now=now, **form.face()),
-            partial(OfferForm, initial=typed),
+            lambda form: needing.enlist_helper(person=row, said=form.said(), by=by, now=now, **form.face()),
+            partial(HelperOfferForm, initial=typed),
             offered=row.left_on is None,
             note=_("生成结对方案时会考虑这位帮扶人。照片只给结对的居民看。"),
             button=_("保存登记"),
@@ -134,55 +134,55 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     }
 
 
-def _list_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
+def _list_care_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
     for one in row.assessments.order_by("-pk"):
         yield TimelineItem(one.assessed_on, _("评估"), one.get_risk_display(), icon="clipboard-list")
     for pair in pairs:
         href = reverse("care:pair", args=[pair.uuid])
         if pair.began_at and pair.ended_at:
             title = _("结对结束：%(why)s") % {"why": pair.get_end_display()}
-            yield TimelineItem(to_local_date(pair.ended_at), title, name_pair(pair), href=href, icon="x")
+            yield TimelineItem(to_local_date(pair.ended_at), title, format_pair_title(pair), href=href, icon="x")
         if pair.began_at:
             yield TimelineItem(
-                to_local_date(pair.began_at), _("开始结对"), name_pair(pair), href=href, icon="handshake"
+                to_local_date(pair.began_at), _("开始结对"), format_pair_title(pair), href=href, icon="handshake"
             )
 
 
-@declare_page_access(verb=VERB, post=True)
-def person(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
-    (viewer, row), today = _get(request, uuid), to_local_date(timezone.now())
+    (viewer, row), today = _get_viewer_and_resident(request, uuid), to_local_date(timezone.now())
     stands = Assessment.objects.filter(person=row, ended_at=None).first()
     enlisted: Helper | None = getattr(row, "helper", None)
     helper = enlisted if enlisted and enlisted.left_at is None else None
 
     def build_context() -> dict[str, Any]:
-        log_looks([row], viewer)
+        log_care_access([row], viewer)
         hers = Q(person=row) | Q(helper__person=row)
         pairs = gate.filter_visible(Pair.objects.filter(hers), viewer, "list").select_related(
             "person", "helper__person"
         )
         bans = gate.filter_visible(Ban.objects.filter(hers), viewer, "read")
-        history = _list_history(row, list(pairs.order_by("-pk")))
+        history = _list_care_history(row, list(pairs.order_by("-pk")))
         return {
             "person": row,
             "today": today,
             "stands": stands,
-            "needs": told(stands.needs, NEEDS) if stands else [],
-            "tips": told(stands.tips, TIPS) if stands else [],
-            "slots": told(stands.slots, SLOTS) if stands else [],
+            "needs": list_code_labels(stands.needs, NEEDS) if stands else [],
+            "tips": list_code_labels(stands.tips, TIPS) if stands else [],
+            "slots": list_code_labels(stands.slots, SLOTS) if stands else [],
             "helper": helper,
-            "skills": told(helper.skills, NEEDS) if helper else [],
+            "skills": list_code_labels(helper.skills, NEEDS) if helper else [],
             "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
             "history": sorted(history, key=lambda item: item.at or today, reverse=True),
-            "contacts": nearest(row.place_path),
+            "contacts": list_nearest_contacts(row.place_path),
             "bans": bans.select_related("person", "helper__person", "reason"),
         }
 
     record = Record(
         title=row.name,
         url=reverse("care:person", args=[uuid]),
-        parent=link_overview(),
+        parent=build_overview_link(),
         template="care/person.html",
         facts="care/person_facts.html",
         context=build_context,
@@ -200,8 +200,10 @@ def person(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@declare_page_access(verb=VERB)
-def door(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=CARE_PERMISSION)
+def download_door_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's door card, which names the contacts and helpers."""
-    (_viewer, row), now = _get(request, uuid), timezone.now()
-    return paper.door(request, row, nearest(row.place_path), helpers_of(row), today=to_local_date(now))
+    (_viewer, row), now = _get_viewer_and_resident(request, uuid), timezone.now()
+    return paper.render_door_card(
+        request, row, list_nearest_contacts(row.place_path), list_current_helpers(row), today=to_local_date(now)
+    )

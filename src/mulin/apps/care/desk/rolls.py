@@ -12,11 +12,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import visits
-from mulin.apps.care.desk.subjects import build_phone_cell, link_overview, log_rows
+from mulin.apps.care.desk.subjects import build_overview_link, build_phone_cell, build_row_access_logger
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.queries import pairs
 from mulin.apps.care.rules.codes import OUTCOMES
-from mulin.apps.care.table import helper_table, visit_table
+from mulin.apps.care.table import export_helper_rows, export_visit_rows
 from mulin.core import gate
 from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
@@ -51,18 +51,18 @@ VISIT_STATES = {
 }
 
 
-def name_state(visit: Visit) -> str:
+def describe_visit_state(visit: Visit) -> str:
     """Return the label that staff pages use for a visit's state."""
     return str(VISIT_STATES[Visit.State(visit.state)])
 
 
 def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
     """Build the community filter for a viewer who arranges care in more than one community."""
-    mine = [one for one in list_cached_communities() if viewer.can(pairs.VERB, one.path)]
+    mine = [one for one in list_cached_communities() if viewer.can(pairs.CARE_PERMISSION, one.path)]
     return [build_place_filter(mine, column)] if len(mine) > 1 else []
 
 
-@declare_page_access(verb=pairs.VERB)
+@declare_page_access(verb=pairs.CARE_PERMISSION)
 def list_helpers(request: Request) -> HttpResponse:
     """List the current helpers for staff."""
     viewer, today = request.viewer, to_local_date(timezone.now())
@@ -76,17 +76,17 @@ def list_helpers(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=gate.filter_visible(
-            rows.filter(viewer.build_scope_filter(pairs.VERB, "person__place_path")), viewer, "list"
+            rows.filter(viewer.build_scope_filter(pairs.CARE_PERMISSION, "person__place_path")), viewer, "list"
         ),
-        prepare=log_rows(lambda row: row.person, viewer),
+        prepare=build_row_access_logger(lambda row: row.person, viewer),
         filters=[
             SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),
             ChoiceFilter("kind", _("身份"), Helper.Kind.choices),
             DateFilter(_("培训有效期至"), "trained_until"),
             *build_place_filters(viewer, "person__place_path"),
-            GridListing(request, pairs.VERB, "person__place_path").build_filter(),
+            GridListing(request, pairs.CARE_PERMISSION, "person__place_path").build_filter(),
         ],
         columns=[
             Column(_("帮扶人"), show_name, sort="person__name"),
@@ -101,7 +101,7 @@ def list_helpers(request: Request) -> HttpResponse:
         ],
         export=Export(
             lambda found: Disclosure(iter_column_uuids(found, "person__uuid"), "care", gettext_noop("导出帮扶人名单")),
-            helper_table,
+            export_helper_rows,
             gate.filter_visible(rows, viewer, "export"),
         ),
         links=[Link(_("导入名单"), reverse("imports:helpers"), "upload")],
@@ -110,12 +110,12 @@ def list_helpers(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _disclose_visits(rows: QuerySet[Visit]) -> Disclosure:
+def _build_visits_disclosure(rows: QuerySet[Visit]) -> Disclosure:
     people = iter_column_uuids(rows, "pair__person__uuid", "pair__helper__person__uuid")
     return Disclosure(people, "care", gettext_noop("导出走访记录"))
 
 
-@declare_page_access(verb=pairs.VERB)
+@declare_page_access(verb=pairs.CARE_PERMISSION)
 def list_visits(request: Request) -> HttpResponse:
     """List all visits for staff, latest first."""
     viewer, today = request.viewer, to_local_date(timezone.now())
@@ -127,9 +127,9 @@ def list_visits(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("走访记录"),
-        parent=link_overview(),
-        rows=gate.filter_visible(rows.filter(pair__in=pairs.arranged(viewer)), viewer, "list"),
-        prepare=log_rows(lambda row: row.pair.person, viewer),
+        parent=build_overview_link(),
+        rows=gate.filter_visible(rows.filter(pair__in=pairs.select_managed_pairs(viewer)), viewer, "list"),
+        prepare=build_row_access_logger(lambda row: row.pair.person, viewer),
         views=[
             ListTab(_("全部")),
             ListTab(_("今天"), f"?from={today}&to={today}"),
@@ -144,36 +144,36 @@ def list_visits(request: Request) -> HttpResponse:
             ChoiceFilter("outcome", _("走访情况"), OUTCOMES.items()),
             DateFilter(_("日期"), "starts_at__date"),
             *build_place_filters(viewer, "pair__person__place_path"),
-            GridListing(request, pairs.VERB, "pair__person__place_path").build_filter(),
+            GridListing(request, pairs.CARE_PERMISSION, "pair__person__place_path").build_filter(),
         ],
         columns=[
             Column(_("走访对象"), show_name, sort="pair__person__name"),
             Column(_("帮扶人"), "pair__helper__person__name", sort="pair__helper__person__name"),
             Column(_("时间"), "starts_at", sort="starts_at"),
             Column(_("服务项目"), lambda row: row.get_service_display()),
-            Column(_("状态"), lambda row: Cell(name_state(row), note=row.get_outcome_display())),
+            Column(_("状态"), lambda row: Cell(describe_visit_state(row), note=row.get_outcome_display())),
         ],
-        export=Export(_disclose_visits, visit_table, gate.filter_visible(rows, viewer, "export")),
+        export=Export(_build_visits_disclosure, export_visit_rows, gate.filter_visible(rows, viewer, "export")),
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
     return serve_list(request, listing)
 
 
-def _show_times(row: Visit) -> Cell:
+def _build_times_cell(row: Visit) -> Cell:
     began, ended = to_local_time(row.began_at or row.starts_at), to_local_time(row.ended_at or row.ends_at)
     return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
 
 
-@declare_page_access(verb=visits.CONFIRM, post=True)
-def confirming(request: Request) -> HttpResponse:
+@declare_page_access(verb=visits.CONFIRM_PERMISSION, post=True)
+def list_visits_to_confirm(request: Request) -> HttpResponse:
     """List the visits to confirm by telephone, one button each, except those the viewer made or recorded."""
     viewer, now = request.viewer, timezone.now()
     if request.method == "POST":
         said = request.POST if "visit" in request.POST else request.GET
-        row = next((one for one in pairs.to_confirm(viewer) if str(one.uuid) == said.get("visit")), None)
+        row = next((one for one in pairs.select_visits_to_confirm(viewer) if str(one.uuid) == said.get("visit")), None)
         with refusal_as_message(request, messages.WARNING):
             if row is not None:
-                visits.confirm(visit=row, happened=said.get("so") == "yes", by=viewer, now=now)
+                visits.confirm_or_deny_visit(visit=row, happened=said.get("so") == "yes", by=viewer, now=now)
                 messages.success(request, _("已登记核实结果。"))
         return redirect("care:confirming")
 
@@ -183,13 +183,13 @@ def confirming(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("走访核实"),
         subtitle=_("电话询问是否有人来过。走访人和记录人不能自己核实"),
-        rows=pairs.to_confirm(viewer),
-        prepare=log_rows(lambda row: row.pair.person, viewer, "phone", gettext_noop("核实走访")),
+        rows=pairs.select_visits_to_confirm(viewer),
+        prepare=build_row_access_logger(lambda row: row.pair.person, viewer, "phone", gettext_noop("核实走访")),
         filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
         columns=[
             Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place.title)),
             Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
-            Column(_("时间 / 帮扶人"), _show_times, sort="ended_at"),
+            Column(_("时间 / 帮扶人"), _build_times_cell, sort="ended_at"),
             Column(_("走访情况"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
             answer(_("属实"), "yes"),
             answer(_("没有来过"), "no"),

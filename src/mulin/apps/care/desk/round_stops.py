@@ -18,13 +18,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import rounds as actions
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.desk.people import build_need_actions
-from mulin.apps.care.desk.rounds import TITLE, build_start_action
-from mulin.apps.care.desk.subjects import log_looks
-from mulin.apps.care.forms.rounds import OutcomeForm, RoundForm
+from mulin.apps.care.desk.rounds import TITLE, build_create_round_action
+from mulin.apps.care.desk.subjects import log_care_access
+from mulin.apps.care.forms.rounds import RoundForm, StopOutcomeForm
 from mulin.apps.care.models import OPEN, Assessment, Pair, Round, Stop
-from mulin.apps.care.queries.pairs import needs_of
+from mulin.apps.care.queries.pairs import load_current_assessments
 from mulin.apps.care.queries.rounds import DONE, SETTLED, select_stops
 from mulin.core import gate, typed
 from mulin.core.access.grid_workers import list_grid_worker_candidates
@@ -74,7 +74,7 @@ OUTCOMES: dict[str, dict[str, Text]] = {
 EXPORTED, PRINTED = gettext_noop("导出走访或电话名单"), gettext_noop("打印走访或电话名单")
 
 
-class Line(NamedTuple):
+class StopRow(NamedTuple):
     """A stop of a round, with who recorded it and, in a pairing round, how far the pairing has come."""
 
     stop: Any
@@ -88,20 +88,20 @@ class Line(NamedTuple):
         return self.stop.outcome in SETTLED or (self.stop.round.kind == Round.Kind.PAIRING and self.stop.paired)
 
 
-def _prepare(viewer: Viewer, kind: str, stops: list[Stop]) -> list[Line]:
-    log_looks((stop.person for stop in stops), viewer)
+def _build_stop_rows(viewer: Viewer, kind: str, stops: list[Stop]) -> list[StopRow]:
+    log_care_access((stop.person for stop in stops), viewer)
     known, people = get_public_actor_names(stop.noted_by for stop in stops), [stop.person_id for stop in stops]
     assessed, proposed = {}, set()
     if kind == Round.Kind.PAIRING:
-        assessed = needs_of(people)
+        assessed = load_current_assessments(people)
         proposed = set(Pair.objects.filter(person__in=people, state__in=OPEN).values_list("person", flat=True))
     return [
-        Line(stop, known.get(stop.noted_by, ""), stop.person_id in assessed, stop.person_id in proposed)
+        StopRow(stop, known.get(stop.noted_by, ""), stop.person_id in assessed, stop.person_id in proposed)
         for stop in stops
     ]
 
 
-def _build_result_cell(line: Line) -> Cell:
+def _build_result_cell(line: StopRow) -> Cell:
     stop = line.stop
     if stop.round.kind == Round.Kind.PAIRING and (stop.paired or not stop.outcome):
         url = reverse("care:person", args=[stop.person.uuid])
@@ -115,22 +115,22 @@ def _build_result_cell(line: Line) -> Cell:
     return Cell(OUTCOMES[stop.round.kind][stop.outcome], style=style, note=note)
 
 
-def _build_buttons(request: Request, row: Round) -> list[Column]:
+def _build_outcome_columns(request: Request, row: Round) -> list[Column]:
     """Build a button column per outcome; a settled stop shows only an undo button, in the first column."""
 
-    def build_cell(outcome: str, label: Text, line: Line) -> Cell:
+    def build_cell(outcome: str, label: Text, line: StopRow) -> Cell:
         query, is_first = request.GET.copy(), outcome == next(iter(OUTCOMES[row.kind]))
         if line.is_done and not (is_first and line.stop.outcome):
             return Cell()
         query["stop"], query["outcome"] = str(line.stop.uuid), "" if line.is_done else outcome
         return Cell(_("撤回") if line.is_done else label, post=f"{request.path}?{query.urlencode()}")
 
-    def build_assess_cell(line: Line) -> Cell:
+    def build_assess_cell(line: StopRow) -> Cell:
         if line.is_done or line.assessed:
             return Cell()
         return Cell(_("登记帮扶需求"), href=f"{request.path}?assess={line.stop.uuid}", style="button")
 
-    def build_phone_cell(line: Line) -> Cell:
+    def build_phone_cell(line: StopRow) -> Cell:
         return build_call_cell(line.stop.person, request.viewer) if line.stop.person.phone else Cell(_("未留电话"))
 
     build = partial(Column, exported=False)
@@ -141,7 +141,7 @@ def _build_buttons(request: Request, row: Round) -> list[Column]:
     ]
 
 
-def _build_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict[str, Action]:
+def _build_round_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict[str, Action]:
     def build_form(*data: Any) -> RoundForm:
         handlers = list_grid_worker_candidates([row.place_path], to_local_date(now))[row.place_path]
         initial = {"title": row.title, "due_on": row.due_on, "handler": row.handler}
@@ -149,13 +149,13 @@ def _build_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: dat
 
     def edit(form: RoundForm) -> None:
         given = {name: form.cleaned_data[name] for name in ("title", "due_on", "handler")}
-        actions.edit_round(round_=row, by=viewer, now=now, **given)
+        actions.update_visiting_round(round_=row, by=viewer, now=now, **given)
 
     def remove(_form: object) -> str:
-        actions.remove_round(round_=row, by=viewer)
+        actions.delete_visiting_round(round_=row, by=viewer)
         return reverse("care:rounds")
 
-    close = partial(actions.close_round, round_=row, by=viewer, now=now)
+    close = partial(actions.set_round_closed, round_=row, by=viewer, now=now)
     is_running = row.closed_at is None and waiting.exists()
     found = {
         "edit": Action(_("修改期限和经办人"), edit, build_form, button=_("保存"), in_menu=False),
@@ -178,22 +178,22 @@ def _build_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: dat
     }
     if row.kind == Round.Kind.CALL and is_running:
         people = [stop.person for stop in waiting.select_related("person")]
-        visit = build_start_action(Round.Kind.VISIT, people, viewer, then=partial(close, closed=True))
+        visit = build_create_round_action(Round.Kind.VISIT, people, viewer, then=partial(close, closed=True))
         note = _("还没打通的 %(n)s 人另建一份走访名单，这份电话名单随之结束。") % {"n": len(people)}
         found["visit"] = replace(visit, label=_("没打通的改为上门"), note=note, in_menu=False)
     return found
 
 
-def _build_bulk(row: Round, viewer: Viewer, today: date, stops: list[Stop]) -> Action:
+def _build_bulk_outcome_action(row: Round, viewer: Viewer, today: date, stops: list[Stop]) -> Action:
     return Action(
         _("登记结果"),
-        lambda form: actions.note_stops(stops=stops, by=viewer, now=timezone.now(), **form.cleaned_data),
-        partial(OutcomeForm, outcomes=OUTCOMES[row.kind], initial={"day": today}),
+        lambda form: actions.record_stop_outcomes(stops=stops, by=viewer, now=timezone.now(), **form.cleaned_data),
+        partial(StopOutcomeForm, outcomes=OUTCOMES[row.kind], initial={"day": today}),
         note=_("已经联系上的不变。"),
     )
 
 
-def _note_stop(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
+def _submit_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
     query = request.GET.copy()
     wanted, outcome = typed.parse_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
     stop = stops.filter(uuid=wanted).first() if wanted else None
@@ -201,7 +201,7 @@ def _note_stop(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
         messages.warning(request, _("这一位已经不在名单里了。"))
     else:
         with refusal_as_message(request, messages.WARNING):
-            actions.note_stops(stops=[stop], outcome=outcome, by=request.viewer, now=timezone.now())
+            actions.record_stop_outcomes(stops=[stop], outcome=outcome, by=request.viewer, now=timezone.now())
             said = OUTCOMES[stop.round.kind].get(outcome, _("已撤回"))
             # The action never overwrites a stop that was reached, so say that nothing changed.
             if outcome and stop.outcome == Stop.Outcome.REACHED:
@@ -215,7 +215,7 @@ def _serve_assessment(request: Request, row: Round, stops: QuerySet[Stop]) -> Ht
     if wanted is None:
         raise Http404
     person = gate.get_visible_or_404(stops, request.viewer, "read", uuid=wanted).person
-    log_looks([person], request.viewer)
+    log_care_access([person], request.viewer)
     stands = Assessment.objects.filter(person=person, ended_at=None).first()
     subject = ActionSubject(
         title=row.title, number=person.name, url=request.path, parent=Link(TITLE, reverse("care:rounds"))
@@ -223,7 +223,7 @@ def _serve_assessment(request: Request, row: Round, stops: QuerySet[Stop]) -> Ht
     return serve_action(request, subject, build_need_actions(request, person, stands)["assess"])
 
 
-def _print_stops(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
+def _render_round_sheet(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
     """Render a round's printable sheet; it shows no marks of residents, because it may be left lying around."""
     people, keys = [stop.person for stop in stops], ["address", *["phone"] * (row.kind == Round.Kind.CALL)]
     values = load_fact_values(people, keys, viewer=request.viewer, now=timezone.now(), purpose=PRINTED)
@@ -238,26 +238,26 @@ def _print_stops(request: Request, row: Round, stops: list[Stop]) -> HttpRespons
     return render_printout(request, "care/round_sheet.html", context, discloses=discloses)
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_round(request: Request, uuid: UUID) -> HttpResponse:
     """List a round's stops, open ones first."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Round.objects.all(), viewer, "read", uuid=uuid)
     stops = select_stops(viewer).filter(round=row).select_related("round", "person__place")
     if request.method == "POST" and "stop" in request.GET:
-        return _note_stop(request, stops)
+        return _submit_stop_outcome(request, stops)
     if "assess" in request.GET:
         return _serve_assessment(request, row, stops)
-    waiting, grids = stops.filter(~DONE), GridListing(request, VERB, "person__place_path")
+    waiting, grids = stops.filter(~DONE), GridListing(request, CARE_PERMISSION, "person__place_path")
     grids.grids = [grid for grid in grids.grids if grid.place_path == row.place_path]
-    total, left, changes = stops.count(), waiting.count(), _build_actions(row, waiting, viewer, now)
+    total, left, changes = stops.count(), waiting.count(), _build_round_actions(row, waiting, viewer, now)
     listing = Listing(
         title=row.title,
         subtitle=_("%(kind)s · 已完成 %(done)s / %(total)s 人 · 期限 %(day)s")
         % {"kind": row.get_kind_display(), "done": total - left, "total": total, "day": format_short_date(row.due_on)},
         parent=Link(TITLE, reverse("care:rounds")),
         rows=stops.alias(is_done=ExpressionWrapper(DONE, BooleanField())).order_by("is_done", "pk"),
-        prepare=partial(_prepare, viewer, row.kind),
+        prepare=partial(_build_stop_rows, viewer, row.kind),
         views=[
             ListTab(_("全部"), count=total),
             ListTab(_("未完成"), "?state=open", left),
@@ -281,17 +281,23 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
             Column(gettext_lazy("门牌"), "stop__person__place__title"),
             grids.build_column(lambda line: line.stop.person.place_path),
             Column(gettext_lazy("结果"), _build_result_cell),
-            *_build_buttons(request, row),
+            *_build_outcome_columns(request, row),
         ],
         key="uuid",
-        bulk={"note": BulkAction(_("登记结果"), partial(_build_bulk, row, viewer, to_local_date(now)), icon="check")},
+        bulk={
+            "note": BulkAction(
+                _("登记结果"), partial(_build_bulk_outcome_action, row, viewer, to_local_date(now)), icon="check"
+            )
+        },
         actions=changes,
         primary=Link(_("结对方案"), reverse("care:runs"), "hand-heart") if row.kind == Round.Kind.PAIRING else "",
         export=Export(lambda found: Disclosure(iter_column_uuids(found, "person__uuid"), "care", EXPORTED)),
         empty=_("名单上的人都已经不在这里住了。"),
     )
     if "print" in request.GET:
-        return _print_stops(request, row, list(ListRequest(request, listing).select_rows(waiting.order_by("pk"))))
+        return _render_round_sheet(
+            request, row, list(ListRequest(request, listing).select_rows(waiting.order_by("pk")))
+        )
     menu = [(name, action.label) for name, action in changes.items() if action.offered]
     return serve_list(
         request, listing, "care/round.html", {"round": row, "left": left, "total": total, "changes": menu}

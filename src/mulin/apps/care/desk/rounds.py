@@ -18,9 +18,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.actions import rounds as actions
-from mulin.apps.care.actions.needing import VERB
+from mulin.apps.care.actions.needing import CARE_PERMISSION
 from mulin.apps.care.desk.rolls import build_place_filters
-from mulin.apps.care.desk.subjects import log_looks
+from mulin.apps.care.desk.subjects import log_care_access
 from mulin.apps.care.forms.rounds import RoundForm
 from mulin.apps.care.models import Round
 from mulin.apps.care.queries.rounds import DONE, select_open_stops, select_stops
@@ -54,7 +54,7 @@ from mulin.core.workbench import (
 )
 
 TITLE = gettext_lazy("走访和电话名单")
-NAMED = 12  # people beside the form
+PREVIEW_COUNT = 12  # people beside the form
 LABELS = {
     Round.Kind.VISIT: (gettext_lazy("安排走访"), 7),
     Round.Kind.CALL: (gettext_lazy("逐个打电话"), 2),
@@ -62,7 +62,7 @@ LABELS = {
 }
 
 
-def build_start_action(
+def build_create_round_action(
     kind: Round.Kind, people: Sequence[Person], viewer: Viewer, then: Callable[[], None] | None = None
 ) -> Action:
     """Build the action that creates rounds for these people; `then` runs afterwards."""
@@ -79,7 +79,7 @@ def build_start_action(
     }
 
     def run(form: RoundForm) -> str:
-        made = actions.start_rounds(kind=kind, people=people, by=viewer, now=now, **form.cleaned_data)
+        made = actions.create_visiting_rounds(kind=kind, people=people, by=viewer, now=now, **form.cleaned_data)
         if then:
             then()
         return reverse("care:round", args=[made[0].uuid]) if len(made) == 1 else reverse("care:rounds")
@@ -93,7 +93,7 @@ def build_start_action(
     )
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=CARE_PERMISSION, post=True)
 def start_round(request: Request, kind: str) -> HttpResponse:
     """Create a round of the selected residents or, with none selected, of all who match the list's filters."""
     if kind not in Round.Kind.values:
@@ -103,7 +103,9 @@ def start_round(request: Request, kind: str) -> HttpResponse:
     for name in ("do", "page"):
         query.pop(name, None)
     back, asked = reverse("people:list", query=query), ResidentQuery(request, timezone.now())
-    rows = asked.select_people().filter(viewer.build_scope_filter(VERB), left_on=None).select_related("place")
+    rows = (
+        asked.select_people().filter(viewer.build_scope_filter(CARE_PERMISSION), left_on=None).select_related("place")
+    )
     if ticked:
         rows = rows.filter(uuid__in=list(filter(None, ticked)))
     is_narrowed = ticked or asked.selection.conditions or query.get("q")
@@ -113,15 +115,20 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         return redirect(back)
 
     def build_context() -> dict[str, object]:
-        log_looks(people[:NAMED], viewer, "address")
+        log_care_access(people[:PREVIEW_COUNT], viewer, "address")
         uncounted = 0 if ticked else asked.count_uncounted()
-        return {"people": people[:NAMED], "count": len(people), "more": len(people) > NAMED, "uncounted": uncounted}
+        return {
+            "people": people[:PREVIEW_COUNT],
+            "count": len(people),
+            "more": len(people) > PREVIEW_COUNT,
+            "uncounted": uncounted,
+        }
 
     subject = ActionSubject(title=_("居民档案"), url=back, facts="care/round_people.html", context=build_context)
-    return serve_action(request, subject, build_start_action(Round.Kind(kind), people, viewer))
+    return serve_action(request, subject, build_create_round_action(Round.Kind(kind), people, viewer))
 
 
-class Progress(NamedTuple):
+class RoundProgress(NamedTuple):
     """A visiting round with its counts of finished and total stops."""
 
     round: Round
@@ -130,7 +137,7 @@ class Progress(NamedTuple):
     handler: str
 
 
-def _build_state_cell(row: Progress) -> Cell:
+def _build_state_cell(row: RoundProgress) -> Cell:
     if row.done == row.total:
         return Cell(_("已完成"), style="tag tag--brand")
     if row.round.closed_at:
@@ -138,16 +145,16 @@ def _build_state_cell(row: Progress) -> Cell:
     return build_due_cell(row.round.due_on, to_local_date(timezone.now()))
 
 
-@declare_page_access(verb=VERB)
+@declare_page_access(verb=CARE_PERMISSION)
 def list_rounds(request: Request) -> HttpResponse:
     """List the rounds, the latest first."""
     viewer = request.viewer
     running = Q(pk__in=select_open_stops(viewer).values("round"))
 
-    def prepare(rows: list[Round]) -> list[Progress]:
+    def prepare(rows: list[Round]) -> list[RoundProgress]:
         stops, known = select_stops(viewer).filter(round__in=rows), get_public_actor_names(row.handler for row in rows)
         total, done = (Counter(some.values_list("round", flat=True)) for some in (stops, stops.filter(DONE)))
-        return [Progress(row, done[row.pk], total[row.pk], known.get(row.handler, "")) for row in rows]
+        return [RoundProgress(row, done[row.pk], total[row.pk], known.get(row.handler, "")) for row in rows]
 
     places = build_place_filters(viewer, "place_path")
     listing = Listing(

@@ -15,11 +15,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.care.actions import pairing, whole_street
-from mulin.apps.care.desk.subjects import PURPOSE, link_overview
-from mulin.apps.care.forms.visits import RunForm
+from mulin.apps.care.desk.subjects import PURPOSE, build_overview_link
+from mulin.apps.care.forms.visits import PairingRunForm
 from mulin.apps.care.models import Run
 from mulin.apps.care.queries import pairs
-from mulin.apps.care.queries.proposals import subjects, told
+from mulin.apps.care.queries.proposals import build_run_context, list_people_shown_in_run
 from mulin.core import gate
 from mulin.core.access.actions.looks import write_access_log_rows
 from mulin.core.fields import TickedKeysField
@@ -50,30 +50,30 @@ class AdoptForm(forms.Form):
         self.fields["without"].widget.choices = choices
 
 
-@declare_page_access(verb=pairs.VERB, post=True)
-def runs(request: Request) -> HttpResponse:
+@declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
+def list_pairing_runs(request: Request) -> HttpResponse:
     """List the pairing runs so far, with a form to compute a new one."""
     viewer, now = request.viewer, timezone.now()
-    mine = list_permitted_places(viewer, pairs.VERB)
+    mine = list_permitted_places(viewer, pairs.CARE_PERMISSION)
 
-    def propose(form: RunForm) -> str:
+    def propose(form: PairingRunForm) -> str:
         place = mine.filter(code=form.cleaned_data["place"]).first() or mine.first()
         path = place.path if place else ""
-        if whole_street.is_long(path):
-            return reverse("jobs:progress", args=[whole_street.ask(path=path, by=viewer, now=now).uuid])
-        return reverse("care:run", args=[pairing.propose(path=path, by=viewer, now=now).uuid])
+        if whole_street.needs_background_pairing(path):
+            return reverse("jobs:progress", args=[whole_street.enqueue_pairing_job(path=path, by=viewer, now=now).uuid])
+        return reverse("care:run", args=[pairing.create_pairing_run(path=path, by=viewer, now=now).uuid])
 
     action = Action(
         _("生成结对方案"),
         propose,
-        partial(RunForm, places=mine),
+        partial(PairingRunForm, places=mine),
         note=_("先顾关注等级最高的，再让大家少走路；已经熟悉的，走十分钟以内不换。您审核以后才征求双方意见。"),
         success="",
         icon="hand-heart",
     )
     listing = Listing(
         title=_("结对方案"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=gate.filter_visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
         filters=[ChoiceFilter("state", _("状态"), Run.State.choices), DateFilter(_("日期"), "made_at__date")],
         columns=[
@@ -90,20 +90,22 @@ def runs(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=pairs.VERB, post=True)
-def run(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
+def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pairing run, where staff exclude unsuitable pairs and adopt or discard the rest."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
     # Both the form's choices and the page need the description; compute it once per request.
-    describe = cache(lambda: told(row, pairing.proposal(row)))
+    describe = cache(lambda: build_run_context(row, pairing.load_proposal(row)))
 
     def build_context() -> dict[str, Any]:
-        write_access_log_rows(subjects=subjects(describe()), field="care", purpose=PURPOSE, by=viewer, now=now)
+        write_access_log_rows(
+            subjects=list_people_shown_in_run(describe()), field="care", purpose=PURPOSE, by=viewer, now=now
+        )
         return describe()
 
     def adopt(form: AdoptForm) -> str:
-        made = pairing.adopt(run=row, without=form.cleaned_data["without"] or (), by=viewer, now=now)
+        made = pairing.adopt_pairing_run(run=row, without=form.cleaned_data["without"] or (), by=viewer, now=now)
         messages.success(
             request,
             ngettext("已采用，%(n)s 对待双方确认。", "已采用，%(n)s 对待双方确认。", len(made)) % {"n": len(made)},
@@ -111,7 +113,7 @@ def run(request: Request, uuid: UUID) -> HttpResponse:
         return reverse("care:desk", query={"show": pairs.ASKED})
 
     def drop(_form: forms.Form) -> str:
-        pairing.drop(run=row, by=viewer, now=now)
+        pairing.discard_pairing_run(run=row, by=viewer, now=now)
         return reverse("care:runs")
 
     new = [

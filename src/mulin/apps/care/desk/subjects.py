@@ -20,30 +20,30 @@ PURPOSE = gettext_noop("安排结对和走访")
 Row = TypeVar("Row")
 
 
-def link_overview() -> Link:
+def build_overview_link() -> Link:
     """Build the link to the list of pairs, as the parent of another page."""
     return Link(_("结对帮扶"), reverse("care:desk"))
 
 
-def name_pair(pair: Pair) -> str:
+def format_pair_title(pair: Pair) -> str:
     """Return a pair's title, naming the helper and the resident."""
     return _("%(helper)s帮扶%(name)s") % {"helper": pair.helper.person.name, "name": pair.person.name}
 
 
-def log_looks(people: Iterable[Person], viewer: Viewer, field: str = "care", purpose: str = PURPOSE) -> None:
+def log_care_access(people: Iterable[Person], viewer: Viewer, field: str = "care", purpose: str = PURPOSE) -> None:
     """Log that the viewer is shown personal data of these people."""
     write_access_log_rows(
         subjects={one.uuid for one in people}, field=field, purpose=purpose, by=viewer, now=timezone.now()
     )
 
 
-def log_rows(
+def build_row_access_logger(
     person_of: Callable[[Row], Person], viewer: Viewer, field: str = "care", purpose: str = PURPOSE
 ) -> Callable[[list[Row]], list[Row]]:
     """Return a `Listing.prepare` callback that logs access to the person in each row shown."""
 
     def prepare(rows: list[Row]) -> list[Row]:
-        log_looks(map(person_of, rows), viewer, field, purpose)
+        log_care_access(map(person_of, rows), viewer, field, purpose)
         return rows
 
     return prepare
@@ -54,17 +54,17 @@ def build_phone_cell(person: Person) -> Cell:
     return Cell(person.phone, href=f"tel:{person.phone}") if person.phone else Cell(_("未留电话"))
 
 
-def build_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:
+def build_pair_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:
     """Build the page subject for an action on a pair that has its own URL."""
 
     def build_context() -> dict[str, Any]:
-        log_looks([pair.person], viewer)
+        log_care_access([pair.person], viewer)
         return {"pair": pair, "visit": visit}
 
     return ActionSubject(
-        title=name_pair(pair),
+        title=format_pair_title(pair),
         url=reverse("care:pair", args=[pair.uuid]),
-        parent=link_overview(),
+        parent=build_overview_link(),
         facts="care/pair_facts.html",
         context=build_context,
     )
@@ -72,4 +72,6 @@ def build_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> Act
 
 def build_person_subject(person: Person) -> ActionSubject:
     """Build the page subject for an action on a resident's care record that has its own URL."""
-    return ActionSubject(title=person.name, url=reverse("care:person", args=[person.uuid]), parent=link_overview())
+    return ActionSubject(
+        title=person.name, url=reverse("care:person", args=[person.uuid]), parent=build_overview_link()
+    )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.forms.needing import photo_field
+from mulin.apps.care.forms.needing import build_photo_field
 from mulin.apps.care.models import Contact, Emergency
 from mulin.core.fields import PhoneField
 from mulin.core.people import which
@@ -27,7 +27,7 @@ class ContactForm(CommunityChoicesMixin):
     name = forms.CharField(label=_("姓名"), max_length=60)
     phone = PhoneField(required=True)
     hours = forms.CharField(label=_("在岗时间"), required=False, max_length=80)
-    photo = photo_field()
+    photo = build_photo_field()
     agreed = forms.BooleanField(
         label=_("本人同意把照片放在网页和门卡上"), required=False, help_text=_("随时可以去掉。没有照片，这里不用勾。")
     )
@@ -45,7 +45,7 @@ class ContactForm(CommunityChoicesMixin):
         self.place = place
 
 
-class GlassForm(CommunityChoicesMixin):
+class EmergencyAccessForm(CommunityChoicesMixin):
     """A form for emergency access: the address, the resident's name and the reason."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)

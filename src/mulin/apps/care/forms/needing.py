@@ -8,34 +8,34 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.actions.needing import Needed, Offer
+from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Ban, Helper
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, RISKS, SLOTS, TIPS, Text, split
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, Text, split_codes
 from mulin.core.fields import DayField
 
-WORDING = _("为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。")
-HALF = timedelta(days=183)
+CONSENT_WORDING = _("为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。")
+HALF_YEAR = timedelta(days=183)
 
 
-def ticks(label: Any, known: dict[str, Text], *, required: bool = False) -> forms.MultipleChoiceField:
+def build_checkbox_field(label: Any, known: dict[str, Text], *, required: bool = False) -> forms.MultipleChoiceField:
     return forms.MultipleChoiceField(
         label=label, choices=list(known.items()), required=required, widget=forms.CheckboxSelectMultiple
     )
 
 
-def photo_field() -> forms.FileField:
+def build_photo_field() -> forms.FileField:
     """Build an optional upload field for a portrait photo."""
     return forms.FileField(label=_("照片"), required=False, widget=forms.FileInput(attrs={"accept": "image/*"}))
 
 
-class NeedForm(forms.Form):
+class AssessmentForm(forms.Form):
     """A form for assessing a resident's needs."""
 
-    needs = ticks(_("帮扶需求"), NEEDS, required=True)
+    needs = build_checkbox_field(_("帮扶需求"), NEEDS, required=True)
     risk = forms.TypedChoiceField(label=_("关注等级"), choices=[("", _("请选")), *RISKS.items()], coerce=int)
-    every = forms.TypedChoiceField(label=_("走访频次"), choices=list(RHYTHMS.items()), coerce=int, initial=7)
-    tips = ticks(_("上门要注意"), TIPS)
-    slots = ticks(_("什么时候方便"), SLOTS)
+    every = forms.TypedChoiceField(label=_("走访频次"), choices=list(VISIT_INTERVALS.items()), coerce=int, initial=7)
+    tips = build_checkbox_field(_("上门要注意"), TIPS)
+    slots = build_checkbox_field(_("什么时候方便"), SLOTS)
     dialect = forms.ChoiceField(label=_("只听得懂"), choices=[("", _("都可以")), *DIALECTS.items()], required=False)
     only_sex = forms.ChoiceField(
         label=_("帮扶人"),
@@ -43,39 +43,41 @@ class NeedForm(forms.Form):
         required=False,
     )
     expires_on = DayField(label=_("评估有效期至"))
-    agreed = forms.BooleanField(label=WORDING, required=False, help_text=_("念给本人听，同意了再勾。"))
+    agreed = forms.BooleanField(label=CONSENT_WORDING, required=False, help_text=_("念给本人听，同意了再勾。"))
 
     def __init__(self, *args: Any, today: date, agreed: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["expires_on"].initial = today + HALF
+        self.fields["expires_on"].initial = today + HALF_YEAR
         if agreed:
             del self.fields["agreed"]
 
-    def said(self) -> Needed:
+    def said(self) -> AssessmentInput:
         """Return the cleaned data as the input of a needs assessment."""
-        return Needed(**{name: value for name, value in self.cleaned_data.items() if name != "agreed"})
+        return AssessmentInput(**{name: value for name, value in self.cleaned_data.items() if name != "agreed"})
 
 
-class OfferForm(forms.Form):
+class HelperOfferForm(forms.Form):
     """A form for a helper's skills, availability and capacity."""
 
     kind = forms.ChoiceField(label=_("身份"), choices=Helper.Kind.choices)
     capacity = forms.TypedChoiceField(
         label=_("最多结对几户"), choices=[(1, "1"), (2, "2"), (3, "3")], coerce=int, initial=1
     )
-    skills = ticks(_("服务项目"), NEEDS)
-    dialects = ticks(_("会说"), DIALECTS)
-    slots = ticks(_("什么时候有空"), SLOTS)
+    skills = build_checkbox_field(_("服务项目"), NEEDS)
+    dialects = build_checkbox_field(_("会说"), DIALECTS)
+    slots = build_checkbox_field(_("什么时候有空"), SLOTS)
     sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不说")), ("f", _("女")), ("m", _("男"))], required=False)
     trained_until = DayField(label=_("培训有效期至"))
-    photo = photo_field()
+    photo = build_photo_field()
     agreed = forms.BooleanField(
         label=_("本人同意给去帮的人家看照片"), required=False, help_text=_("没有照片，这里不用勾。")
     )
 
-    def said(self) -> Offer:
+    def said(self) -> HelperOffer:
         """Return the cleaned data as a helper's offer."""
-        return Offer(**{name: value for name, value in self.cleaned_data.items() if name not in {"photo", "agreed"}})
+        return HelperOffer(
+            **{name: value for name, value in self.cleaned_data.items() if name not in {"photo", "agreed"}}
+        )
 
     def face(self) -> dict[str, Any]:
         """Return the uploaded photo and the helper's consent to show it, as keyword arguments."""
@@ -83,7 +85,7 @@ class OfferForm(forms.Form):
         return {"photo": photo.read() if photo else b"", "agreed": self.cleaned_data["agreed"]}
 
 
-class ApartForm(forms.Form):
+class BanForm(forms.Form):
     """A form for banning two people from being paired."""
 
     side = forms.ChoiceField(label=_("提出方"), choices=Ban.Side.choices)
@@ -95,7 +97,7 @@ class ApartForm(forms.Form):
     )
 
 
-class ApartFromForm(ApartForm):
+class AdvanceBanForm(BanForm):
     """A form for banning a pairing in advance, which also asks who the other person is."""
 
     name = forms.CharField(label=_("回避对象"), max_length=120)
@@ -103,7 +105,7 @@ class ApartFromForm(ApartForm):
     field_order = ("name", "door", "side", "reason")
 
 
-def as_typed(row: Any, codes: tuple[str, ...]) -> dict[str, Any]:
+def build_form_initial(row: Any, codes: tuple[str, ...]) -> dict[str, Any]:
     """Return a row's fields as initial form data, with the `codes` columns split into lists."""
     plain = {field.attname: getattr(row, field.attname) for field in row._meta.concrete_fields}  # noqa: SLF001
-    return {**plain, **{name: split(plain[name]) for name in codes}}
+    return {**plain, **{name: split_codes(plain[name]) for name in codes}}

@@ -28,7 +28,7 @@ class RoundForm(TokenForm):
         cast("forms.ChoiceField", self.fields["handler"]).choices = [("", _("各网格的网格员")), *handlers.items()]
 
 
-class OutcomeForm(forms.Form):
+class StopOutcomeForm(forms.Form):
     """A form for entering one outcome for several stops, from the printed list."""
 
     outcome = forms.ChoiceField(label=_("结果"), widget=forms.RadioSelect)

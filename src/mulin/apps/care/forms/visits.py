@@ -9,13 +9,13 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import URGENT, FollowUp
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
-from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split
+from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
 from mulin.core.fields import DayField, MomentField
 
 MINUTES = [(30, _("半小时")), (60, _("一小时")), (90, _("一个半小时")), (120, _("两小时"))]
 
 
-class PlanForm(forms.Form):
+class PlanVisitForm(forms.Form):
     """A form for a visit's start time, length and service."""
 
     starts_at = MomentField(label=_("什么时候去"))
@@ -24,19 +24,19 @@ class PlanForm(forms.Form):
 
     def __init__(self, *args: Any, needs: str = "", **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        wanted = split(needs)
+        wanted = split_codes(needs)
         order = sorted(NEEDS.items(), key=lambda item: item[0] not in wanted)  # what she needs stands first
         self.fields["service"].choices = order  # type: ignore[attr-defined]
 
 
-class LeftForm(forms.Form):
+class LateCheckOutForm(forms.Form):
     """A form for the departure time of a helper who never checked out."""
 
     left_at = MomentField(label=_("离开时间"))
     outcome = forms.ChoiceField(label=_("走访情况"), choices=list(OUTCOMES.items()))
 
 
-class ResultForm(forms.Form):
+class FollowUpResultForm(forms.Form):
     """A form for the result of a follow-up."""
 
     result = forms.ChoiceField(label=_("处理结果"), widget=forms.RadioSelect)
@@ -54,7 +54,7 @@ class ResultForm(forms.Form):
         self.fields["result"].choices = [(one.value, one.label) for one in results]  # type: ignore[attr-defined]
 
 
-class PauseForm(forms.Form):
+class PauseVisitsForm(forms.Form):
     """A form for the date until which visits are paused."""
 
     until = DayField(label=_("哪天再询问"), help_text=_("填预计回家的日子；不清楚就填一周以后。"))
@@ -66,7 +66,7 @@ class DeathForm(forms.Form):
     on = DayField(label=_("去世日期"))
 
 
-class SideForm(forms.Form):
+class PairSideForm(forms.Form):
     """A form for choosing the side of a pair on whose behalf a worker records something."""
 
     side = forms.ChoiceField(label=_("哪一方"), widget=forms.RadioSelect)
@@ -83,7 +83,7 @@ class VisitForm(forms.Form):
     visit = forms.UUIDField(widget=forms.HiddenInput)
 
 
-class EndForm(VisitForm):
+class VisitOutcomeForm(VisitForm):
     """A form for the outcome of a visit."""
 
     outcome = forms.ChoiceField(label=_("走访情况"), choices=list(OUTCOMES.items()), widget=forms.RadioSelect)
@@ -102,7 +102,7 @@ class StandInForm(forms.Form):
             self.fields["extra"].widget = forms.HiddenInput()
 
 
-class RunForm(forms.Form):
+class PairingRunForm(forms.Form):
     """A form for choosing the place whose pairs are computed."""
 
     place = forms.CharField(label=_("范围"), max_length=120, required=False, widget=forms.Select)
@@ -112,14 +112,14 @@ class RunForm(forms.Form):
         self.fields["place"].widget.choices = [(place.code, place.title) for place in places]
 
 
-class PeopleForm(forms.Form):
+class ReassignVisitForm(forms.Form):
     """A form for naming the resident and the helper whom a visit really involved."""
 
     person = forms.CharField(label=_("实际走访对象"), max_length=120, required=False, help_text=_("没有记错的不用填"))
     helper = forms.CharField(label=_("实际走访人"), max_length=120, required=False, help_text=_("没有记错的不用填"))
 
 
-class AwayForm(forms.Form):
+class AbsenceForm(forms.Form):
     """A form for the first and last day of a helper's absence."""
 
     first_on = DayField(label=_("从哪天起"))

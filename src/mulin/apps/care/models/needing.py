@@ -22,7 +22,7 @@ class Assessment(models.Model):
     needs = models.CharField(max_length=120)
     tips = models.CharField(max_length=60, blank=True)
     risk = models.PositiveSmallIntegerField(choices=codes.RISKS)
-    every = models.PositiveSmallIntegerField(choices=codes.RHYTHMS)  # days between two visits
+    every = models.PositiveSmallIntegerField(choices=codes.VISIT_INTERVALS)  # days between two visits
     slots = models.CharField(max_length=60, blank=True)
     dialect = models.CharField(max_length=10, choices=codes.DIALECTS, blank=True)
     only_sex = models.CharField(max_length=1, choices=[("f", _("只要女的")), ("m", _("只要男的"))], blank=True)
@@ -84,7 +84,7 @@ class Helper(models.Model):
     @property
     def when(self) -> list[codes.Text]:
         """Return the labels of the helper's available times."""
-        return codes.told(self.slots, codes.SLOTS)
+        return codes.list_code_labels(self.slots, codes.SLOTS)
 
 
 class Ban(models.Model):

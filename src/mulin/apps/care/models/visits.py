@@ -68,7 +68,7 @@ class Visit(models.Model):
     @property
     def to_ask(self) -> bool:
         """Return whether the visit found a problem that no worker has asked about yet."""
-        return self.outcome in codes.SAY_MORE and self.asked_at is None
+        return self.outcome in codes.FOLLOW_UP_OUTCOMES and self.asked_at is None
 
     class Meta:
         indexes = [models.Index(fields=["state", "starts_at"], name="care_visit_state")]

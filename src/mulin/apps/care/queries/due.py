@@ -9,48 +9,48 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import Assessment, Pair, Visit
-from mulin.apps.care.rules.codes import SAY_MORE
+from mulin.apps.care.rules.codes import FOLLOW_UP_OUTCOMES
 
 SOON, TRAINING, ASSESSING = timedelta(days=3), timedelta(days=30), timedelta(days=30)
 
 
-def paused() -> QuerySet[Assessment]:
+def select_paused_assessments() -> QuerySet[Assessment]:
     """Return the current assessments of residents whose visits are paused."""
     return Assessment.objects.filter(ended_at=None, paused_until__isnull=False)
 
 
-def on_duty(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_pairs_owing_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the active pairs that owe the next visit: the stand-in's during an absence, none during a pause."""
     covers = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
     covered = covers.filter(Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))).values("covers")
-    rows = rows.exclude(person__in=paused().values("person"))
+    rows = rows.exclude(person__in=select_paused_assessments().values("person"))
     return rows.filter(Q(last_on=None) | Q(next_due__lte=F("last_on")), ~Q(pk__in=covered), state=Pair.State.ACTIVE)
 
 
-def overdue(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit was due before today; every page, count and report uses this rule."""
-    return on_duty(rows, today).filter(next_due__lt=today)
+    return filter_pairs_owing_visit(rows, today).filter(next_due__lt=today)
 
 
-def at_risk(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_pairs_at_risk(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs that will soon be late: no visit is planned, or training or an assessment is expiring."""
     planned = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.PLANNED, Visit.State.BEGUN])
     lapsing = Assessment.objects.filter(person=OuterRef("person"), ended_at=None, expires_on__lte=today + ASSESSING)
-    rows = on_duty(rows, today).filter(next_due__gte=today).annotate(lapsing=Exists(lapsing))
+    rows = filter_pairs_owing_visit(rows, today).filter(next_due__gte=today).annotate(lapsing=Exists(lapsing))
     unplanned = Q(next_due__lte=today + SOON) & ~Exists(planned)
     return rows.filter(unplanned | Q(helper__trained_until__lte=today + TRAINING) | Q(lapsing=True))
 
 
-def found(rows: QuerySet[Pair]) -> QuerySet[Pair]:
+def filter_pairs_with_findings(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     """Return the pairs whose last visit found a problem that no worker has asked about yet."""
     visits = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.ENDED, Visit.State.CONFIRMED])
     last = visits.order_by("-ended_at", "-pk")
     rows = rows.annotate(said=Subquery(last.values("outcome")[:1]), asked=Subquery(last.values("asked_at")[:1]))
-    return rows.filter(state=Pair.State.ACTIVE, said__in=SAY_MORE, asked=None)
+    return rows.filter(state=Pair.State.ACTIVE, said__in=FOLLOW_UP_OUTCOMES, asked=None)
 
 
-def why(pair: Pair, today: date) -> list[str | Promise]:
-    """Return the reasons why `at_risk` selected a pair."""
+def list_at_risk_reasons(pair: Pair, today: date) -> list[str | Promise]:
+    """Return the reasons why `filter_pairs_at_risk` selected a pair."""
     said: list[str | Promise] = []
     if pair.helper.trained_until <= today + TRAINING:
         said.append(_("帮扶人的培训快到期"))

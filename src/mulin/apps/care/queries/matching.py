@@ -8,25 +8,25 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
-from mulin.apps.care.queries.walking import building, find_unmeasured, seconds
-from mulin.apps.care.rules.by_hand import cover, nearest_first
-from mulin.apps.care.rules.chains import chains
-from mulin.apps.care.rules.codes import split
-from mulin.apps.care.rules.proposal import OTHERS, Alone, Line, Proposal
+from mulin.apps.care.queries.walking import compute_walk_seconds, get_building_path, list_unmapped_buildings
+from mulin.apps.care.rules.by_hand import count_paired_by_risk, pair_nearest_first
+from mulin.apps.care.rules.chains import group_changes_into_chains
+from mulin.apps.care.rules.codes import split_codes
+from mulin.apps.care.rules.proposal import DISPLACES_OTHERS, PairingProposal, ProposedPair, UnpairedHousehold
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.records.days import to_local_date
 from mulin.engines import pairing
 
-KEEP_S = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
-PRICE_S = 300  # breaking a pair to repair another must save five minutes' walk
-PLACES = 3
+STABILITY_SECONDS = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
+REPAIR_PRICE_SECONDS = 300  # breaking a pair to repair another must save five minutes' walk
+MAX_RECRUITING_PLACES = 3
 LIVES, AWAY = ("person__household", "person__place__path", "person__place__kind"), ("away_from", "away_until")
 
-Alive = Callable[[int, int], None]  # how many households are told, and of how many
+ProgressCallback = Callable[[int, int], None]  # how many households are told, and of how many
 
 
 @dataclass(frozen=True)
-class Gathered:
+class PairingInput:
     """The pairing problem of one place on one day."""
 
     candidates: pairing.Candidates
@@ -37,11 +37,11 @@ class Gathered:
     unmeasured: frozenset[str] = frozenset()  # households and helpers whose building is not on the map
 
 
-def _frozen(codes: str) -> frozenset[str]:
-    return frozenset(split(codes))
+def _parse_code_set(codes: str) -> frozenset[str]:
+    return frozenset(split_codes(codes))
 
 
-def kept_apart(people: Iterable[int]) -> set[tuple[str, int]]:
+def list_barred_pairings(people: Iterable[int]) -> set[tuple[str, int]]:
     """Return the (helper uuid, person id) combinations that must not be proposed: banned, or parted before."""
     keys = list(people)
     banned = Ban.objects.filter(person__in=keys).values_list("helper__uuid", "person")
@@ -49,7 +49,7 @@ def kept_apart(people: Iterable[int]) -> set[tuple[str, int]]:
     return {(str(helper), person) for helper, person in banned.union(parted)}
 
 
-def _own(helpers: Iterable[Helper], homes: Iterable[Assessment]) -> frozenset[tuple[str, str]]:
+def _list_same_household_pairings(helpers: Iterable[Helper], homes: Iterable[Assessment]) -> frozenset[tuple[str, str]]:
     """Return the helpers and households (by uuid) that are the same person or live together."""
 
     def roof(person: Person) -> tuple[int | None, int | None]:
@@ -61,7 +61,7 @@ def _own(helpers: Iterable[Helper], homes: Iterable[Assessment]) -> frozenset[tu
     return frozenset((helper, str(home.uuid)) for home in homes for helper in living[roof(home.person)])
 
 
-def gather(path: str, now: datetime) -> Gathered:
+def build_pairing_input(path: str, now: datetime) -> PairingInput:
     """Build the pairing problem from everybody who needs help under a place path and every helper there."""
     homes = list(
         Assessment.objects.filter(ended_at=None, person__place_path__startswith=path, person__left_on=None)
@@ -98,23 +98,23 @@ def gather(path: str, now: datetime) -> Gathered:
         if row.away_from and row.away_until and row.away_from <= today <= row.away_until
     ]
     bans = frozenset(
-        [(helper, refs[person]) for helper, person in kept_apart(refs)]
+        [(helper, refs[person]) for helper, person in list_barred_pairings(refs)]
         # An absent helper keeps the present households but is offered no new one.
         + [(helper, home) for helper in away for home in refs.values() if paired.get(home) != helper]
     )
     people = [row.person for row in homes] + [row.person for row in helpers]
-    buildings = tuple(dict.fromkeys(building(person.place) for person in people))
+    buildings = tuple(dict.fromkeys(get_building_path(person.place) for person in people))
     node = {name: number for number, name in enumerate(buildings)}
-    table = seconds(buildings, buildings, now)
+    table = compute_walk_seconds(buildings, buildings, now)
     asked = [
         pairing.Household(
             id=str(row.uuid),
-            node=node[building(row.person.place)],
+            node=node[get_building_path(row.person.place)],
             risk=row.risk,
-            needs=_frozen(row.needs),
+            needs=_parse_code_set(row.needs),
             dialect=row.dialect,
             only_sex=row.only_sex,
-            slots=_frozen(row.slots),
+            slots=_parse_code_set(row.slots),
             consent=row.person_id in agreed,
             assessed_until=row.expires_on,
             helper=paired.get(str(row.uuid)),
@@ -124,97 +124,105 @@ def gather(path: str, now: datetime) -> Gathered:
     offered = [
         pairing.Helper(
             id=str(row.uuid),
-            node=node[building(row.person.place)],
+            node=node[get_building_path(row.person.place)],
             capacity=max(0, row.capacity - kept[row.pk]),
-            skills=_frozen(row.skills),
-            dialects=_frozen(row.dialects),
+            skills=_parse_code_set(row.skills),
+            dialects=_parse_code_set(row.dialects),
             sex=row.sex,
             trained_until=row.trained_until,
-            slots=_frozen(row.slots),
+            slots=_parse_code_set(row.slots),
         )
         for row in helpers
     ]
-    found = pairing.candidates(offered, asked, table, day=today, bans=bans | _own(helpers, homes))
+    found = pairing.candidates(
+        offered, asked, table, day=today, bans=bans | _list_same_household_pairings(helpers, homes)
+    )
     problem, walks = found.problem, table.tolist()
     nodes = {one.id: one.node for one in asked} | {one.id: one.node for one in offered}
     edges = zip(problem.rows.tolist(), problem.cols.tolist(), strict=True)
     named = ((problem.households[row], problem.helpers[col]) for row, col in edges)
     walk = {(home, helper): walks[nodes[home]][nodes[helper]] for home, helper in named}
-    off_map = find_unmeasured(buildings, now)
+    off_map = list_unmapped_buildings(buildings, now)
     unmeasured = frozenset(name for name, at in nodes.items() if buildings[at] in off_map)
-    return Gathered(found, walk, paired, {str(row.uuid): row.risk for row in homes}, buildings, unmeasured)
+    return PairingInput(found, walk, paired, {str(row.uuid): row.risk for row in homes}, buildings, unmeasured)
 
 
-def _silent(_done: int, _size: int) -> None:
+def _ignore_progress(_done: int, _size: int) -> None:
     """Nobody waits to hear how far it is."""
 
 
-def work_out(path: str, now: datetime, *, leaves: Helper | None = None, alive: Alive = _silent) -> Proposal:
+def compute_pairing_proposal(
+    path: str, now: datetime, *, leaves: Helper | None = None, alive: ProgressCallback = _ignore_progress
+) -> PairingProposal:
     """Compute a place's provably best pairs; when a helper leaves, change other pairs only where it pays."""
-    known = gather(path, now)
+    known = build_pairing_input(path, now)
     problem, gone = known.candidates.problem, str(leaves.uuid) if leaves else ""
     if leaves is None:
         plan = pairing.solve(problem)
     else:
-        before = pairing.solve(problem, stability=KEEP_S)
+        before = pairing.solve(problem, stability=STABILITY_SECONDS)
         taking_part = {gone} & set(problem.helpers)
-        plan = pairing.repair(problem, before, leave=taking_part, price=PRICE_S)
+        plan = pairing.repair(problem, before, leave=taking_part, price=REPAIR_PRICE_SECONDS)
         problem = problem.without(taking_part)
-    return _told(known, problem, plan, gone, alive)
+    return _build_proposal(known, problem, plan, gone, alive)
 
 
-def _mean(walks: list[int]) -> int:
+def _compute_mean_walk(walks: list[int]) -> int:
     return sum(walks) // max(1, len(walks))
 
 
-def _more(seconds: int, problem: pairing.Problem) -> int:
-    """Return an alternative's extra walking seconds, or `OTHERS` if it is really the price of a full helper."""
-    return OTHERS if seconds > int(problem.cost.max()) + problem.load_cost[-1] else seconds
+def _clamp_extra_seconds(seconds: int, problem: pairing.Problem) -> int:
+    """Return an alternative's extra walking seconds, or `DISPLACES_OTHERS` if it is really the price of a full helper."""
+    return DISPLACES_OTHERS if seconds > int(problem.cost.max()) + problem.load_cost[-1] else seconds
 
 
-def _told(known: Gathered, problem: pairing.Problem, plan: pairing.Plan, gone: str, alive: Alive) -> Proposal:
+def _build_proposal(
+    known: PairingInput, problem: pairing.Problem, plan: pairing.Plan, gone: str, alive: ProgressCallback
+) -> PairingProposal:
     risks, today = known.risks, known.now
     unready = {one.household: one.code for one in known.candidates.refused if one.household}
     # A household that cannot be paired anew, as with an expired assessment, keeps its present helper.
     stays = {home: helper for home, helper in today.items() if home in unready and helper != gone}
     paired = {problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges}
     after = {**paired, **stays}
-    hand = {**nearest_first(problem, known.walk), **stays}
+    hand = {**pair_nearest_first(problem, known.walk), **stays}
     lines, alone = [], []
     for done, (home, risk) in enumerate(sorted(risks.items(), key=lambda item: -item[1])):
         alive(done, len(risks))
         if home in unready:
-            alone += [] if home in stays else [Alone(home, risk, unready[home])]
+            alone += [] if home in stays else [UnpairedHousehold(home, risk, unready[home])]
             continue
         told = pairing.explain(problem, plan, home, most=1)
         if home not in paired:
-            alone.append(Alone(home, risk, told.reason, dict(known.candidates.counts.get(home, {}))))
+            alone.append(UnpairedHousehold(home, risk, told.reason, dict(known.candidates.counts.get(home, {}))))
             continue
         other = told.others[0] if told.others else None
         lines.append(
-            Line(
+            ProposedPair(
                 home=home,
                 helper=paired[home],
                 risk=risk,
                 walk=known.walk[home, paired[home]],
                 stays=today.get(home) == paired[home],
                 other=other.helper if other else "",
-                more=_more(other.more, problem) if other else 0,
+                more=_clamp_extra_seconds(other.more, problem) if other else 0,
                 guessed=not known.unmeasured.isdisjoint((home, paired[home])),
             )
         )
     every = (after, today, hand)
-    counted = [cover(risks, those) for those in every]
+    counted = [count_paired_by_risk(risks, those) for those in every]
     proof = pairing.verify(problem, plan)
     prices = pairing.shadow_prices(problem, plan) if proof.optimal and problem.households else {}
-    best = sorted(prices.items(), key=lambda item: (-item[1], item[0]))[:PLACES]
+    best = sorted(prices.items(), key=lambda item: (-item[1], item[0]))[:MAX_RECRUITING_PLACES]
     everybody = Counter(risks.values())
-    return Proposal(
+    return PairingProposal(
         lines=tuple(lines),
         alone=tuple(alone),
         cover=tuple((risk, everybody[risk], *(one[risk] for one in counted)) for risk in counted[0]),
-        walks=tuple(_mean([known.walk[pair] for pair in those.items() if pair in known.walk]) for those in every),
-        chains=tuple(tuple(chain) for chain in chains(today, after)),
+        walks=tuple(
+            _compute_mean_walk([known.walk[pair] for pair in those.items() if pair in known.walk]) for those in every
+        ),
+        chains=tuple(tuple(chain) for chain in group_changes_into_chains(today, after)),
         proven=proof.optimal,
         gap=proof.gap,
         refused=dict(Counter(one.code for one in known.candidates.refused if one.helper)),

@@ -11,22 +11,22 @@ from django.db.models import Q
 from django.utils.functional import Promise
 
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair, Visit
-from mulin.apps.care.queries.pairs import needs_of
+from mulin.apps.care.queries.pairs import load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, Text
-from mulin.apps.care.rules.codes import told as words
+from mulin.apps.care.rules.codes import list_code_labels as words
 from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day, to_local_date
 
-CODE_BYTES, MADE = 10, 5
-LATELY = timedelta(days=30)
+CODE_BYTES, RECENT_VISITS_SHOWN = 10, 5
+RECENT_PERIOD = timedelta(days=30)
 RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)
 
 
 @dataclass(frozen=True)
-class Door:
+class HelpedHousehold:
     """A household that the viewer helps, with the needs, tips and visits that a helper must know."""
 
     pair: Pair
@@ -36,12 +36,12 @@ class Door:
     paused: bool
 
 
-def door_code(person: Person) -> str:
+def derive_door_code(person: Person) -> str:
     """Return the unguessable code on a resident's door card, which works only for the resident's helper."""
     return tokens.derive_secret_bytes("care.door", str(person.uuid))[:CODE_BYTES].hex()
 
 
-def whom_i_help(viewer: Viewer) -> list[Pair]:
+def list_own_helping_pairs(viewer: Viewer) -> list[Pair]:
     """Return the active pairs in which the viewer is the helper."""
     if not viewer.person:
         return []
@@ -49,10 +49,10 @@ def whom_i_help(viewer: Viewer) -> list[Pair]:
     return list(rows.filter(state=Pair.State.ACTIVE).select_related("person__place", "helper__person").order_by("pk"))
 
 
-def told(pairs: Iterable[Pair], day: date) -> list[Door]:
+def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHousehold]:
     """Return each pair with its needs, tips and coming visits; earlier days' visits are left to the counter."""
     pairs = list(pairs)
-    known = needs_of(row.person_id for row in pairs)
+    known = load_current_assessments(row.person_id for row in pairs)
     coming: dict[int, list[Visit]] = {}
     rows = Visit.objects.filter(pair__in=pairs, state__in=RUNNING)
     for visit in rows.filter(Q(state=Visit.State.BEGUN) | Q(starts_at__gte=start_of_day(day))).order_by("starts_at"):
@@ -61,32 +61,34 @@ def told(pairs: Iterable[Pair], day: date) -> list[Door]:
     for pair in pairs:
         stands = known.get(pair.person_id)
         needed, tips = (words(stands.needs, NEEDS), words(stands.tips, TIPS)) if stands else ([], [])
-        found.append(Door(pair, needed, tips, coming.get(pair.pk, []), bool(stands and stands.paused_until)))
+        found.append(HelpedHousehold(pair, needed, tips, coming.get(pair.pk, []), bool(stands and stands.paused_until)))
     return found
 
 
-def needs(pair: Pair) -> str:
+def get_need_codes(pair: Pair) -> str:
     """Return the stored need codes of a pair's resident."""
     return Assessment.objects.filter(person=pair.person, ended_at=None).values_list("needs", flat=True).first() or ""
 
 
-def asked(viewer: Viewer) -> list[tuple[Pair, list[str | Promise]]]:
+def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Promise]]]:
     """Return the proposed pairs that the viewer must answer as helper, with their needs; show no name or address."""
     rows = list(gate.filter_visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
-    known = needs_of(row.person_id for row in rows)
+    known = load_current_assessments(row.person_id for row in rows)
     return [(row, words(known[row.person_id].needs, NEEDS)) for row in rows if row.person_id in known]
 
 
-def my_pairs(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
+def group_own_pairs(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
     """Return the viewer's current and proposed `helpers`, and the recently `ended` pairs, to show without names."""
     helped = Q(person__uuid=viewer.person)
-    over = (helped | Q(helper__person__uuid=viewer.person)) & Q(ended_at__gt=now - LATELY, began_at__isnull=False)
+    over = (helped | Q(helper__person__uuid=viewer.person)) & Q(
+        ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False
+    )
     rows = Pair.objects.filter((helped & Q(state__in=OPEN)) | over).exclude(end=Pair.End.ONCE)
     found = list(rows.select_related("helper__person", "person").order_by("pk"))
     return {"helpers": [row for row in found if row.state in OPEN], "ended": [row for row in found if row.ended_at]}
 
 
-def my_visits(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
+def group_own_visits(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
     """Return the viewer's visits in four groups: `coming`, `to_confirm`, `recorded` and `made`.
 
     `recorded` are recently confirmed visits, which the viewer can still deny. `made` are the viewer's recent
@@ -96,32 +98,37 @@ def my_visits(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
     to_me = Q(pair__person__uuid=viewer.person) & (
         Q(state=state.ENDED)
         | Q(state=state.PLANNED, starts_at__gte=start_of_day(to_local_date(now)))
-        | Q(state=state.CONFIRMED, confirmed_at__gt=now - LATELY)
+        | Q(state=state.CONFIRMED, confirmed_at__gt=now - RECENT_PERIOD)
     )
-    by_me = Q(pair__helper__person__uuid=viewer.person, ended_at__gt=now - LATELY)
+    by_me = Q(pair__helper__person__uuid=viewer.person, ended_at__gt=now - RECENT_PERIOD)
     rows = gate.filter_visible(Visit.objects.filter(to_me | by_me), viewer, "read")
     found = list(rows.select_related("pair__helper__person", "pair__person").order_by("starts_at", "pk"))
     hers = [row for row in found if str(row.pair.person.uuid) == viewer.person]
     parts = {"coming": state.PLANNED, "to_confirm": state.ENDED, "recorded": state.CONFIRMED}
-    made = [row for row in reversed(found) if row not in hers][:MADE]
+    made = [row for row in reversed(found) if row not in hers][:RECENT_VISITS_SHOWN]
     return {"made": made, **{name: [row for row in hers if row.state == wanted] for name, wanted in parts.items()}}
 
 
-def at_door(viewer: Viewer, code: str) -> Pair | None:
+def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:
     """Return the viewer's pair whose door card has this code, or None."""
     typed = code.encode("utf-8", "replace")
     return next(
-        (row for row in whom_i_help(viewer) if hmac.compare_digest(door_code(row.person).encode(), typed)), None
+        (
+            row
+            for row in list_own_helping_pairs(viewer)
+            if hmac.compare_digest(derive_door_code(row.person).encode(), typed)
+        ),
+        None,
     )
 
 
-def today(pair: Pair, day: date) -> Visit | None:
+def find_visit_for_day(pair: Pair, day: date) -> Visit | None:
     """Return a pair's visit that is in progress or planned for a day, or None."""
     rows = pair.visits.filter(state__in=RUNNING).order_by("state", "starts_at")  # "begun" before "planned"
     return next((row for row in rows if row.state == Visit.State.BEGUN or to_local_date(row.starts_at) == day), None)
 
 
-def helpers_of(person: Person) -> list[Helper]:
+def list_current_helpers(person: Person) -> list[Helper]:
     """Return the helpers in an active pair with a resident."""
     rows = Helper.objects.filter(pairs__person=person, pairs__state=Pair.State.ACTIVE)
     return list(rows.select_related("person", "photo").order_by("pairs__pk"))

@@ -13,7 +13,7 @@ from django.core.cache import cache
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from mulin.apps.care.actions.acts import FEWEST
+from mulin.apps.care.actions.acts import MIN_PUBLIC_COUNT
 from mulin.apps.care.models import Ask, Contact, Emergency
 from mulin.core import gate
 from mulin.core.access.grid_workers import get_grid_worker_names
@@ -24,12 +24,12 @@ from mulin.core.places.models import Grid, GridPlace, Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_path_prefixes
 from mulin.core.records.days import to_local_date
 
-A_DAY, LATELY = timedelta(days=1), timedelta(days=90)
-KEY, SECONDS = "mulin.doors-by-community", 600
-ORDER = list(Contact.Role.values)
+ANSWER_DEADLINE, MEASURED_PERIOD = timedelta(days=1), timedelta(days=90)
+DOORS_CACHE_KEY, DOORS_CACHE_SECONDS = "mulin.doors-by-community", 600
+ROLE_ORDER = list(Contact.Role.values)
 
 
-def _round(path: str) -> QuerySet[Contact]:
+def _select_contacts_covering(path: str) -> QuerySet[Contact]:
     return Contact.objects.filter(place_path__in=list_path_prefixes(path), ends_on=None).select_related(
         "place", "photo"
     )
@@ -63,28 +63,31 @@ def find_grid_contact(path: str) -> Contact | None:
     return next(iter(list_grid_contacts([grid])), None) if grid else None
 
 
-def _nearest(rows: Iterable[Any], path: str) -> list[Any]:
+def _pick_nearest_per_role(rows: Iterable[Any], path: str) -> list[Any]:
     found = {row.role: row for row in sorted(rows, key=lambda row: len(row.place_path))}
     if worker := find_grid_contact(path):
         named = found.get(worker.role)
         found[worker.role] = named if named and named.name == worker.name else worker  # hers has hours and a photo
-    return sorted(found.values(), key=lambda row: ORDER.index(row.role))
+    return sorted(found.values(), key=lambda row: ROLE_ORDER.index(row.role))
 
 
-def nearest(path: str) -> list[Contact]:
+def list_nearest_contacts(path: str) -> list[Contact]:
     """Return a household's current contacts: for each role, the one for the smallest enclosing place."""
-    return _nearest(_round(path), path)
+    return _pick_nearest_per_role(_select_contacts_covering(path), path)
 
 
-def hers(person: Person) -> list[tuple[Contact, datetime | None]]:
+def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime | None]]:
     """Return a resident's contacts, each with the deadline of an open request to that contact, if any."""
     asks = Ask.objects.filter(person=person, answered_at=None).select_related("contact")
-    asked = {ask.contact_id: ask.asked_at + A_DAY for ask in asks}
-    of_grids = {ask.contact.set_by: ask.asked_at + A_DAY for ask in asks}
-    return [(row, asked.get(row.pk) if row.pk else of_grids.get(row.set_by)) for row in nearest(person.place_path)]
+    asked = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    of_grids = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    return [
+        (row, asked.get(row.pk) if row.pk else of_grids.get(row.set_by))
+        for row in list_nearest_contacts(person.place_path)
+    ]
 
 
-def get_contact(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
+def get_contact_or_404(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
     """Return a stored contact, or the worker of the person's grid; raise 404 for any other uuid."""
     worker = find_grid_contact(person.place_path)
     return (
@@ -111,29 +114,29 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     return sorted(found, key=lambda row: not row[3])
 
 
-def contacts(within: str) -> QuerySet[Contact]:
+def select_community_contacts(within: str) -> QuerySet[Contact]:
     """Return the current household contacts of a community."""
     rows = Contact.objects.filter(place_path__startswith=within, ends_on=None).select_related("place", "photo")
     return rows.order_by("place_path", "role", "pk")
 
 
-def kept_word(now: datetime) -> dict[int, bool]:
+def map_contacts_to_punctuality(now: datetime) -> dict[int, bool]:
     """Return, for each contact asked in the last three months, whether every answer came within a day."""
     times: dict[int, list[bool]] = defaultdict(list)
-    asked = Ask.objects.filter(asked_at__range=(now - LATELY, now))
+    asked = Ask.objects.filter(asked_at__range=(now - MEASURED_PERIOD, now))
     for contact, at, answered in asked.values_list("contact", "asked_at", "answered_at"):
-        if answered is not None or now - at > A_DAY:  # what was asked an hour ago still has time
-            times[contact].append(answered is not None and answered - at <= A_DAY)
+        if answered is not None or now - at > ANSWER_DEADLINE:  # what was asked an hour ago still has time
+            times[contact].append(answered is not None and answered - at <= ANSWER_DEADLINE)
     return {contact: all(kept) for contact, kept in times.items()}
 
 
-def prompt(now: datetime) -> set[int]:
+def list_prompt_contact_ids(now: datetime) -> set[int]:
     """Return the ids of the contacts who answered every recent request within a day."""
-    return {contact for contact, kept in kept_word(now).items() if kept}
+    return {contact for contact, kept in map_contacts_to_punctuality(now).items() if kept}
 
 
 @dataclass(frozen=True)
-class Near:
+class ContactCoverage:
     """A community's households, those with a contact, and those with a prompt one; None means too few to publish."""
 
     place: Place
@@ -147,23 +150,23 @@ class Near:
         return 100 * (self.prompt or 0) // max(1, self.doors)
 
 
-def _doors() -> dict[str, list[str]]:
-    known: dict[str, list[str]] | None = cache.get(KEY)
+def _load_doors_by_community() -> dict[str, list[str]]:
+    known: dict[str, list[str]] | None = cache.get(DOORS_CACHE_KEY)
     if known is None:
         known = defaultdict(list)
         for path in Place.objects.filter(kind=Kind.DOOR).values_list("path", flat=True):
             known[get_community_path(path)].append(path)
-        cache.set(KEY, dict(known), SECONDS)
+        cache.set(DOORS_CACHE_KEY, dict(known), DOORS_CACHE_SECONDS)
     return known
 
 
-def _told(count: int) -> int | None:
-    return count if count == 0 or count >= FEWEST else None
+def _suppress_small_count(count: int) -> int | None:
+    return count if count == 0 or count >= MIN_PUBLIC_COUNT else None
 
 
-def measured(places: Iterable[Place], now: datetime) -> list[Near]:
+def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[ContactCoverage]:
     """Return the public contact indicator per community; counts below ten households are withheld."""
-    doors, swift = _doors(), prompt(now)
+    doors, swift = _load_doors_by_community(), list_prompt_contact_ids(now)
     named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
         named[get_community_path(path)].append((path, pk in swift))
@@ -178,23 +181,23 @@ def measured(places: Iterable[Place], now: datetime) -> list[Near]:
             for door in all_
         )
         quick = sum(any(swift and door.startswith(path) for path, swift in here) for door in all_)
-        found.append(Near(place, len(all_), _told(with_name), _told(quick)))
+        found.append(ContactCoverage(place, len(all_), _suppress_small_count(with_name), _suppress_small_count(quick)))
     return found
 
 
-def open_asks(viewer: Viewer) -> QuerySet[Ask]:
+def select_open_contact_requests(viewer: Viewer) -> QuerySet[Ask]:
     """Return the unanswered contact requests that the viewer may see, oldest first."""
     rows = gate.filter_visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
     return rows.select_related("contact", "person__place").order_by("asked_at", "pk")
 
 
-def opened(viewer: Viewer) -> QuerySet[Emergency]:
+def select_emergency_accesses(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the viewer's own unexpired emergency accesses, and those in the places the viewer reviews."""
     rows = gate.filter_visible(Emergency.objects.all(), viewer, "list")
     return rows.select_related("person__place").order_by("-opened_at", "-pk")
 
 
-def to_look_at(viewer: Viewer) -> QuerySet[Emergency]:
+def select_emergencies_to_review(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the unreviewed emergency accesses that others opened in the places the viewer reviews."""
     rows = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
     return rows.exclude(opened_by=viewer.ref)

@@ -9,26 +9,31 @@ from datetime import date, timedelta
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 
 from mulin.apps.care.models import OPEN, Assessment, Pair, Visit
-from mulin.apps.care.queries.due import at_risk, found, on_duty, overdue
+from mulin.apps.care.queries.due import (
+    filter_overdue_pairs,
+    filter_pairs_at_risk,
+    filter_pairs_owing_visit,
+    filter_pairs_with_findings,
+)
 from mulin.apps.care.queries.walking import TOO_FAR_S
-from mulin.apps.care.rules.people import identity
+from mulin.apps.care.rules.people import get_actor_uuid
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-VERB = "care.work"
+CARE_PERMISSION = "care.work"
 LATE, LONG, SOON, FOUND, ASKED, FAR, ALL, ALONE = "late", "long", "soon", "found", "asked", "far", "all", "alone"
 A_WEEK = timedelta(days=7)  # so late, somebody else has to step in for those who should have seen to it
-WITH = ("person__place", "helper__person")
+PAIR_RELATIONS = ("person__place", "helper__person")
 RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)
 
 
-def arranged(viewer: Viewer) -> QuerySet[Pair]:
+def select_managed_pairs(viewer: Viewer) -> QuerySet[Pair]:
     """Return the pairs in the places where the viewer is a care worker."""
-    return Pair.objects.filter(viewer.build_scope_filter(VERB, "person__place_path"))
+    return Pair.objects.filter(viewer.build_scope_filter(CARE_PERMISSION, "person__place_path"))
 
 
 @dataclass(frozen=True)
-class Counts:
+class PairCounts:
     """The numbers of a care worker's pairs: all active ones, and those that need attention."""
 
     active: int
@@ -39,68 +44,70 @@ class Counts:
     far: int  # since one of the two moved
 
 
-def counts(viewer: Viewer, today: date) -> Counts:
+def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
     """Count a care worker's pairs by the attention they need, in one query."""
 
     def among(rows: QuerySet[Pair]) -> Count:
         return Count("pk", filter=Q(pk__in=rows.values("pk")))
 
     every = Pair.objects.all()
-    numbers = arranged(viewer).aggregate(
+    numbers = select_managed_pairs(viewer).aggregate(
         active=Count("pk", filter=Q(state=Pair.State.ACTIVE)),
-        late=among(overdue(every, today)),
+        late=among(filter_overdue_pairs(every, today)),
         asked=Count("pk", filter=Q(state=Pair.State.PROPOSED)),
-        due=among(unplanned(every, today)),
-        found=among(found(every)),
-        far=among(far(every)),
+        due=among(filter_unplanned_pairs(every, today)),
+        found=among(filter_pairs_with_findings(every)),
+        far=among(filter_distant_pairs(every)),
     )
-    return Counts(**numbers)
+    return PairCounts(**numbers)
 
 
-def unplanned(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_unplanned_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit is late or due within a week, and not yet planned."""
     planned = Visit.objects.filter(state__in=RUNNING).values("pair")  # read once: SQLite would scan them for each pair
-    return on_duty(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned)
+    return filter_pairs_owing_visit(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned)
 
 
-def far(rows: QuerySet[Pair]) -> QuerySet[Pair]:
+def filter_distant_pairs(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     """Return the open pairs whose two sides live too far apart after a move."""
     return rows.filter(state__in=OPEN, walk__gte=TOO_FAR_S)
 
 
-def listed(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
+def select_pairs_for_list(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
     """Return the pairs of one of the staff lists, earliest due first."""
-    rows = arranged(viewer).select_related(*WITH)
+    rows = select_managed_pairs(viewer).select_related(*PAIR_RELATIONS)
     if which == LATE:
-        return overdue(rows, today).order_by("next_due", "pk")
+        return filter_overdue_pairs(rows, today).order_by("next_due", "pk")
     if which == LONG:
-        return overdue(rows, today - A_WEEK).order_by("next_due", "pk")
+        return filter_overdue_pairs(rows, today - A_WEEK).order_by("next_due", "pk")
     if which == SOON:
-        return at_risk(rows, today).order_by("next_due", "pk")
+        return filter_pairs_at_risk(rows, today).order_by("next_due", "pk")
     if which in {FOUND, FAR}:
-        return (found(rows) if which == FOUND else far(rows)).order_by("next_due", "pk")
+        return (filter_pairs_with_findings(rows) if which == FOUND else filter_distant_pairs(rows)).order_by(
+            "next_due", "pk"
+        )
     if which == ASKED:
         return rows.filter(state=Pair.State.PROPOSED).order_by("made_at", "pk")
     return rows.filter(state=Pair.State.ACTIVE).order_by("next_due", "pk")
 
 
-def alone(viewer: Viewer) -> QuerySet[Assessment]:
+def select_unpaired_assessments(viewer: Viewer) -> QuerySet[Assessment]:
     """Return the assessments of residents who need a helper and have none, highest risk first."""
     paired = Pair.objects.filter(person=OuterRef("person"), state__in=OPEN)
     rows = Assessment.objects.filter(
-        viewer.build_scope_filter(VERB, "person__place_path"), ended_at=None, person__left_on=None
+        viewer.build_scope_filter(CARE_PERMISSION, "person__place_path"), ended_at=None, person__left_on=None
     )
     return rows.exclude(Exists(paired)).select_related("person__place").order_by("-risk", "assessed_on", "pk")
 
 
-def to_confirm(viewer: Viewer) -> QuerySet[Visit]:
+def select_visits_to_confirm(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits that await confirmation, oldest first, except those that the viewer recorded."""
     rows = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
-    who = identity(viewer)
+    who = get_actor_uuid(viewer)
     rows = rows.exclude(recorder=who).exclude(began_by=who)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("ended_at", "pk")
 
 
-def needs_of(people: Iterable[int]) -> dict[int, Assessment]:
+def load_current_assessments(people: Iterable[int]) -> dict[int, Assessment]:
     """Return the current needs assessments of these people, by person id."""
     return {row.person_id: row for row in Assessment.objects.filter(person__in=list(people), ended_at=None)}

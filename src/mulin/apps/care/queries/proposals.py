@@ -14,17 +14,23 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.models import Assessment, Helper, Run
 from mulin.apps.care.queries.walking import SAME_BUILDING_S
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, split
-from mulin.apps.care.rules.proposal import OTHERS, Alone, Line, Proposal, read
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, split_codes
+from mulin.apps.care.rules.proposal import (
+    DISPLACES_OTHERS,
+    PairingProposal,
+    ProposedPair,
+    UnpairedHousehold,
+    parse_proposal,
+)
 from mulin.core.places.models import Place
 
-NOBODY: dict[str, str | Promise] = {
+UNPAIRED_REASONS: dict[str, str | Promise] = {
     "no_candidates": gettext_lazy("没有合适的人"),
     "taken": gettext_lazy("合适的人都去了更要紧的人家"),
     "not_assessed": gettext_lazy("评估过期了，要重新看过"),
     "no_consent": gettext_lazy("本人没有同意"),
 }
-IN_THE_WAY: dict[str, str | Promise] = {
+OBSTACLE_LABELS: dict[str, str | Promise] = {
     "too_far": gettext_lazy("太远"),
     "sex": gettext_lazy("男女不合或没有登记"),
     "slots": gettext_lazy("时间碰不到一起"),
@@ -37,23 +43,23 @@ REFUSED: dict[str, str | Promise] = {
 GONE = gettext_lazy("（已删除）")
 
 
-def minutes(seconds: int) -> int:
+def round_up_to_minutes(seconds: int) -> int:
     """Convert seconds to whole minutes, rounding up to at least one."""
     return max(1, -(-seconds // 60))
 
 
 @dataclass(frozen=True)
-class Told:
+class ProposedPairRow:
     """One proposed pair as displayed, with its reasons and the next best helper."""
 
-    line: Line
+    line: ProposedPair
     home: Assessment | None
     helper: Helper | None
     why: str
     next_best: str
 
 
-def _rows(found: Proposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
+def _load_assessments_and_helpers(found: PairingProposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
     homes = (
         {line.home for line in found.lines}
         | {one.home for one in found.alone}
@@ -66,45 +72,45 @@ def _rows(found: Proposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
     return {str(row.uuid): row for row in asked}, {str(row.uuid): row for row in offered}
 
 
-def _describe_walk(line: Line) -> str:
+def _describe_walk(line: ProposedPair) -> str:
     if not line.guessed:
-        return _("走 %(n)s 分钟") % {"n": minutes(line.walk)}
+        return _("走 %(n)s 分钟") % {"n": round_up_to_minutes(line.walk)}
     return _("住同一幢楼") if line.walk == SAME_BUILDING_S else _("步行时间未知")
 
 
-def _why(line: Line, home: Assessment, helper: Helper) -> str:
+def _describe_match(line: ProposedPair, home: Assessment, helper: Helper) -> str:
     """Describe why a helper suits a household: the walk, matching and missing skills, and the dialect."""
-    can = [str(NEEDS[code]) for code in split(home.needs) if code in split(helper.skills)]
-    cannot = [str(NEEDS[code]) for code in split(home.needs) if code not in split(helper.skills)]
+    can = [str(NEEDS[code]) for code in split_codes(home.needs) if code in split_codes(helper.skills)]
+    cannot = [str(NEEDS[code]) for code in split_codes(home.needs) if code not in split_codes(helper.skills)]
     said = [_describe_walk(line)]
     if can:
         said.append(_("会：%(what)s") % {"what": _("、").join(can)})
     if cannot:
         said.append(_("还不会：%(what)s") % {"what": _("、").join(cannot)})
-    if home.dialect and home.dialect in split(helper.dialects):
+    if home.dialect and home.dialect in split_codes(helper.dialects):
         said.append(_("会说%(what)s") % {"what": DIALECTS[home.dialect]})
     return _("；").join(said)
 
 
-def _name(rows: dict[str, Any], ref: str) -> str:
+def _get_person_name(rows: dict[str, Any], ref: str) -> str:
     return rows[ref].person.name if ref in rows else str(GONE)
 
 
-def _next_best(line: Line, helpers: dict[str, Helper], *, guessed: bool) -> str:
+def _describe_next_best_helper(line: ProposedPair, helpers: dict[str, Helper], *, guessed: bool) -> str:
     if line.other not in helpers:
         return _("没有别的人可以")
-    if line.more == OTHERS:
-        return _("换成%(name)s，现在由这位帮的人家也要换人") % {"name": _name(helpers, line.other)}
+    if line.more == DISPLACES_OTHERS:
+        return _("换成%(name)s，现在由这位帮的人家也要换人") % {"name": _get_person_name(helpers, line.other)}
     if guessed:
-        return _("也可以换成%(name)s") % {"name": _name(helpers, line.other)}
-    more = {"name": _name(helpers, line.other), "n": minutes(line.more)}
+        return _("也可以换成%(name)s") % {"name": _get_person_name(helpers, line.other)}
+    more = {"name": _get_person_name(helpers, line.other), "n": round_up_to_minutes(line.more)}
     return _("换成%(name)s，大家一共多走 %(n)s 分钟") % more if line.more else _("换成%(name)s也一样") % more
 
 
-def _alone(one: Alone, *, guessed: bool) -> str:
-    words = IN_THE_WAY | ({"too_far": _("太远或不在同一个社区")} if guessed else {})
+def _describe_why_unpaired(one: UnpairedHousehold, *, guessed: bool) -> str:
+    words = OBSTACLE_LABELS | ({"too_far": _("太远或不在同一个社区")} if guessed else {})
     counts = [f"{words[code]} {number}" for code, number in one.counts.items() if code in words and number]
-    reason = str(NOBODY.get(one.reason, NOBODY["no_candidates"]))
+    reason = str(UNPAIRED_REASONS.get(one.reason, UNPAIRED_REASONS["no_candidates"]))
     return (
         _("%(reason)s（%(counts)s）") % {"reason": reason, "counts": _("，").join(counts)}
         if counts and one.reason == "no_candidates"
@@ -112,43 +118,44 @@ def _alone(one: Alone, *, guessed: bool) -> str:
     )
 
 
-def _show_means(found: Proposal) -> list[int | None]:
+def _compute_mean_walk_minutes(found: PairingProposal) -> list[int | None]:
     """Return the mean walks in minutes; None where walks were guessed, or there are no pairs to take a mean of."""
     counted = [sum(row[column] for row in found.cover) for column in (2, 3, 4)]
     return [
-        minutes(walk) if pairs and not found.guessed else None for walk, pairs in zip(found.walks, counted, strict=True)
+        round_up_to_minutes(walk) if pairs and not found.guessed else None
+        for walk, pairs in zip(found.walks, counted, strict=True)
     ]
 
 
-def _last_time(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
+def _summarise_previous_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
     """Return the time, coverage by risk and mean walk of the previous adopted full pairing run."""
     rows = Run.objects.filter(place_path=run.place_path, state=Run.State.ADOPTED, left=None, made_at__lt=run.made_at)
     last = rows.order_by("-made_at").first()
     if last is None:
         return None, {}, None
-    found = read(json.loads(last.found))
+    found = parse_proposal(json.loads(last.found))
     covered = {risk: f"{after}/{every}" for risk, every, after, *_rest in found.cover}
-    return last.made_at, covered, _show_means(found)[0]
+    return last.made_at, covered, _compute_mean_walk_minutes(found)[0]
 
 
-def told(run: Run, found: Proposal) -> dict[str, Any]:
+def build_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
     """Build the template context of a pairing run's page."""
-    last, then, walked = _last_time(run)
-    homes, helpers = _rows(found)
+    last, then, walked = _summarise_previous_run(run)
+    homes, helpers = _load_assessments_and_helpers(found)
     places = {row.path: row for row in Place.objects.filter(path__in=[path for path, _saved in found.wanted])}
     lines = [
-        Told(
+        ProposedPairRow(
             line,
             homes.get(line.home),
             helpers.get(line.helper),
-            _why(line, homes[line.home], helpers[line.helper])
+            _describe_match(line, homes[line.home], helpers[line.helper])
             if line.home in homes and line.helper in helpers
             else str(GONE),
-            _next_best(line, helpers, guessed=found.guessed),
+            _describe_next_best_helper(line, helpers, guessed=found.guessed),
         )
         for line in found.lines
     ]
-    after, today, hand = _show_means(found)
+    after, today, hand = _compute_mean_walk_minutes(found)
     new, helped = (
         [one for one in lines if not one.line.stays],
         sum(covered for _risk, _all, covered, *_rest in found.cover),
@@ -159,13 +166,17 @@ def told(run: Run, found: Proposal) -> dict[str, Any]:
         "new": new,
         "stays": helped - len(new),
         "lapsed": helped - len(lines),
-        "alone": [(homes.get(one.home), _alone(one, guessed=found.guessed)) for one in found.alone],
+        "alone": [(homes.get(one.home), _describe_why_unpaired(one, guessed=found.guessed)) for one in found.alone],
         "last": last,
         "cover": [(RISKS[risk], *figures, then.get(risk, "—")) for risk, *figures in found.cover],
         "walks": {"after": after, "today": today, "hand": hand, "then": walked},
         "chains": [
             [
-                (_name(homes, home), _name(helpers, left) if left else "", _name(helpers, joins) if joins else "")
+                (
+                    _get_person_name(homes, home),
+                    _get_person_name(helpers, left) if left else "",
+                    _get_person_name(helpers, joins) if joins else "",
+                )
                 for home, left, joins in chain
             ]
             for chain in found.chains
@@ -176,7 +187,7 @@ def told(run: Run, found: Proposal) -> dict[str, Any]:
     }
 
 
-def subjects(context: dict[str, Any]) -> Iterable[Any]:
+def list_people_shown_in_run(context: dict[str, Any]) -> Iterable[Any]:
     """Return the uuids of the residents whose needs a pairing run's page shows."""
     shown = [one.home for one in context["new"]] + [home for home, _why in context["alone"]]
     return [home.person.uuid for home in shown if home]

@@ -26,7 +26,7 @@ def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
     return select_stops(viewer).filter(~DONE, round__closed_at=None)
 
 
-def select_visits(viewer: Viewer) -> QuerySet[Stop]:
+def select_visited_stops(viewer: Viewer) -> QuerySet[Stop]:
     """Return the stops of visiting rounds at which the resident was met."""
     return gate.filter_visible(
         Stop.objects.filter(round__kind=Round.Kind.VISIT, outcome=Stop.Outcome.REACHED), viewer, "list"

@@ -7,15 +7,15 @@ from typing import NamedTuple
 
 from django.db.models import Count, F, Q, QuerySet
 
-from mulin.apps.care.actions.needing import MOST
+from mulin.apps.care.actions.needing import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
-from mulin.apps.care.queries.matching import kept_apart
-from mulin.apps.care.queries.walking import TOO_FAR_S, building, find_unmeasured, seconds
+from mulin.apps.care.queries.matching import list_barred_pairings
+from mulin.apps.care.queries.walking import TOO_FAR_S, compute_walk_seconds, get_building_path, list_unmapped_buildings
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 
 
-class Candidate(NamedTuple):
+class StandInCandidate(NamedTuple):
     """A helper who could stand in, with the walking time and whether already at capacity."""
 
     helper: Helper
@@ -24,14 +24,14 @@ class Candidate(NamedTuple):
     guessed: bool = False  # `walk` comes from the addresses
 
 
-def uncovered(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_pairs_needing_stand_in(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs with a visit due during their helper's absence and no agreed stand-in."""
     covered = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE).values("covers")
     away = rows.filter(state=Pair.State.ACTIVE, last_on=None, helper__away_until__gte=today)
     return away.filter(next_due__lte=F("helper__away_until")).exclude(pk__in=covered)
 
 
-def candidates(pair: Pair, now: datetime) -> list[Candidate]:
+def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate]:
     """Return the community's helpers who could stand in for a pair, nearest first.
 
     Walks are in seconds. Helpers with spare capacity come before those who would have to take one household
@@ -46,20 +46,23 @@ def candidates(pair: Pair, now: datetime) -> list[Candidate]:
         .exclude(away_from__lte=last, away_until__gte=first)
         .exclude(pk__in=person.care_pairs.filter(state__in=OPEN).values("helper"))
         .annotate(load=Count("pairs", filter=Q(pairs__state__in=OPEN)))
-        .filter(load__lte=F("capacity"), load__lt=MOST)
+        .filter(load__lte=F("capacity"), load__lt=MAX_CAPACITY)
     )
     if person.household_id:
         rows = rows.exclude(person__household=person.household_id)
     if sex := Assessment.objects.filter(person=person, ended_at=None).values_list("only_sex", flat=True).first():
         rows = rows.filter(sex=sex)
-    barred = {helper for helper, _person in kept_apart([person.pk])}
+    barred = {helper for helper, _person in list_barred_pairings([person.pk])}
     free = list(rows.exclude(uuid__in=barred).select_related("person__place").order_by("pk"))
     if not free:
         return []
-    home, starts = building(person.place), [building(row.person.place) for row in free]
-    walks, unmeasured = seconds([home], starts, now)[0].tolist(), find_unmeasured([home, *starts], now)
+    home, starts = get_building_path(person.place), [get_building_path(row.person.place) for row in free]
+    walks, unmeasured = (
+        compute_walk_seconds([home], starts, now)[0].tolist(),
+        list_unmapped_buildings([home, *starts], now),
+    )
     near = [
-        Candidate(row, int(walk), row.load >= row.capacity, not unmeasured.isdisjoint((home, start)))
+        StandInCandidate(row, int(walk), row.load >= row.capacity, not unmeasured.isdisjoint((home, start)))
         for row, start, walk in zip(free, starts, walks, strict=True)
         if 0 <= walk < TOO_FAR_S
     ]

@@ -21,15 +21,15 @@ TOO_FAR_S = FARTHEST_S + 1  # kept for a pair that lives farther apart since som
 SAME_BUILDING_S, SAME_PART_S, SAME_COMMUNITY_S = 60, 300, 900
 
 
-def building(place: Place) -> str:
+def get_building_path(place: Place) -> str:
     """Return the path of the building that contains a place; the pairing engine learns no more of an address."""
     return place.path.rsplit("/", 2)[0] + "/" if place.kind == Kind.DOOR else place.path
 
 
-def by_address(one: str, other: str) -> int:
+def estimate_walk_from_paths(one: str, other: str) -> int:
     """Estimate the walking seconds between two place paths; return -1 if they are in different communities.
 
-    >>> by_address("BG/GH/3/", "BG/GH/3/"), by_address("BG/GH/3/", "BG/GH/4/"), by_address("BG/GH/3/", "BG/YX/3/")
+    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/3/"), estimate_walk_from_paths("BG/GH/3/", "BG/GH/4/"), estimate_walk_from_paths("BG/GH/3/", "BG/YX/3/")
     (60, 300, -1)
     """
     if one == other:
@@ -39,13 +39,13 @@ def by_address(one: str, other: str) -> int:
     return SAME_COMMUNITY_S if get_community_path(one) == get_community_path(other) else -1
 
 
-def find_unmeasured(buildings: Iterable[str], now: datetime) -> frozenset[str]:
-    """Return the buildings that are not on the map, for which `seconds` can only estimate."""
+def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozenset[str]:
+    """Return the buildings that are not on the map, for which `compute_walk_seconds` can only estimate."""
     known = load_walking_map(now)
     return frozenset(path for path in buildings if not (known and known.is_connected(path)))
 
 
-def seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
+def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
     """Return the homes-by-helpers matrix of an adult's walking seconds from each helper; -1 beyond half an hour."""
     known = load_walking_map(now)
     placed = {
@@ -65,5 +65,5 @@ def seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDAr
     for row, home in enumerate(homes):
         for column, helper in enumerate(helpers):
             if home not in placed or helper not in placed:
-                table[row, column] = by_address(home, helper)
+                table[row, column] = estimate_walk_from_paths(home, helper)
     return table

@@ -9,8 +9,15 @@ from datetime import date, datetime, time, timedelta
 from django.db.models import Count, Q, QuerySet
 
 from mulin.apps.care.models import Helper, Pair, Visit
-from mulin.apps.care.queries.pairs import RUNNING, WITH, arranged, needs_of, to_confirm, unplanned
-from mulin.apps.care.rules.codes import NEEDS, SLOTS, split
+from mulin.apps.care.queries.pairs import (
+    PAIR_RELATIONS,
+    RUNNING,
+    filter_unplanned_pairs,
+    load_current_assessments,
+    select_managed_pairs,
+    select_visits_to_confirm,
+)
+from mulin.apps.care.rules.codes import NEEDS, SLOTS, split_codes
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.records.days import ZONE, end_of_day, start_of_day, to_local_date
@@ -21,7 +28,7 @@ HOURS = {"week-am": (9, 10), "week-pm": (14, 15, 16), "evening": (19,), "weekend
 
 
 @dataclass(frozen=True)
-class Proposed:
+class SuggestedVisit:
     """A suggested time and service for a pair's next visit."""
 
     pair: Pair
@@ -29,7 +36,7 @@ class Proposed:
     service: str
 
 
-def coming(people: Collection[int], first: datetime, last: datetime) -> list[availability.BusyPeriod]:
+def list_helper_busy_spans(people: Collection[int], first: datetime, last: datetime) -> list[availability.BusyPeriod]:
     """Return the visits and absences of these people between two moments, for checking availability."""
     rows = Visit.objects.filter(
         pair__helper__person__in=people, state__in=RUNNING, starts_at__lt=last, ends_at__gt=first
@@ -45,12 +52,16 @@ def coming(people: Collection[int], first: datetime, last: datetime) -> list[ava
     ]
 
 
-def due(viewer: Viewer, today: date) -> QuerySet[Pair]:
+def select_pairs_due_planning(viewer: Viewer, today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit must be planned now, most overdue first."""
-    return unplanned(arranged(viewer), today).select_related(*WITH).order_by("next_due", "pk")
+    return (
+        filter_unplanned_pairs(select_managed_pairs(viewer), today)
+        .select_related(*PAIR_RELATIONS)
+        .order_by("next_due", "pk")
+    )
 
 
-def _slots(today: date) -> dict[str, tuple[Slot, str, datetime]]:
+def _build_week_slots(today: date) -> dict[str, tuple[Slot, str, datetime]]:
     """Return the visiting hours of the seven days from tomorrow, each with its time-of-week code."""
     found = {}
     for number in range(1, WEEK + 1):
@@ -65,9 +76,9 @@ def _slots(today: date) -> dict[str, tuple[Slot, str, datetime]]:
     return found
 
 
-def proposed(pairs: list[Pair], today: date) -> list[Proposed]:
+def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     """Suggest an hour for each pair that suits both sides, on time if possible, without double-booking a helper."""
-    known, slots = needs_of(row.person_id for row in pairs), _slots(today)
+    known, slots = load_current_assessments(row.person_id for row in pairs), _build_week_slots(today)
     pairs = [row for row in pairs if row.person_id in known]
     counted = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
     before: dict[int, int] = dict(counted.order_by())
@@ -76,7 +87,7 @@ def proposed(pairs: list[Pair], today: date) -> list[Proposed]:
     by_ref, wishes = {str(row.uuid): row for row in pairs}, []
     for name, row in by_ref.items():
         home = known[row.person_id]
-        wanted, can = set(split(home.slots)), set(split(row.helper.slots))
+        wanted, can = set(split_codes(home.slots)), set(split_codes(row.helper.slots))
         last = max(row.next_due or today, today + timedelta(days=2))
         suits = [
             slot
@@ -91,34 +102,35 @@ def proposed(pairs: list[Pair], today: date) -> list[Proposed]:
     found = []
     for duty in rota(wishes, [slot for slot, _code, _at in slots.values()]).duties:
         row = by_ref[duty.household]
-        services = split(known[row.person_id].needs) or list(NEEDS)
+        services = split_codes(known[row.person_id].needs) or list(NEEDS)
         # Successive visits take the resident's needs in turn.
-        found.append(Proposed(row, slots[duty.slot][2], services[before.get(row.pk, 0) % len(services)]))
+        found.append(SuggestedVisit(row, slots[duty.slot][2], services[before.get(row.pk, 0) % len(services)]))
     return sorted(found, key=lambda one: (one.starts_at, one.pair.pk))
 
 
-def on_paper(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
+def select_visits_awaiting_slips(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
     """Return the planned visits whose time has passed and whose slips have not been entered."""
-    rows = Visit.objects.filter(pair__in=arranged(viewer), state=Visit.State.PLANNED, ends_at__lte=now)
+    rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, ends_at__lte=now)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")
 
 
-def list_lapsed(viewer: Viewer) -> QuerySet[Visit]:
+def select_lapsed_visits(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits that were cancelled because no slip arrived, latest first."""
-    rows = Visit.objects.filter(pair__in=arranged(viewer), state=Visit.State.CANCELLED, lapsed=True)
+    rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.CANCELLED, lapsed=True)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
 
 
-def waiting(viewer: Viewer, now: datetime) -> tuple[int, int]:
+def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
     """Count the visits that await confirmation and those that await a slip, in one query."""
     asked, out = (
-        Count("pk", filter=Q(pk__in=rows.values("pk"))) for rows in (to_confirm(viewer), on_paper(viewer, now))
+        Count("pk", filter=Q(pk__in=rows.values("pk")))
+        for rows in (select_visits_to_confirm(viewer), select_visits_awaiting_slips(viewer, now))
     )
     found = Visit.objects.filter(state__in=[Visit.State.PLANNED, Visit.State.ENDED]).aggregate(asked=asked, out=out)
     return found["asked"], found["out"]
 
 
-def agreed(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
+def select_upcoming_visits(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
     """Return the planned future visits in the viewer's places."""
-    rows = Visit.objects.filter(pair__in=arranged(viewer), state=Visit.State.PLANNED, starts_at__gt=now)
+    rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, starts_at__gt=now)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")

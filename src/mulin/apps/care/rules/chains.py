@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-Move = tuple[str, str, str]  # household, the helper it leaves, the one it joins; empty is nobody
+HelperChange = tuple[str, str, str]  # household, the helper it leaves, the one it joins; empty is nobody
 
 
-def chains(before: Mapping[str, str], after: Mapping[str, str]) -> list[list[Move]]:
+def group_changes_into_chains(before: Mapping[str, str], after: Mapping[str, str]) -> list[list[HelperChange]]:
     """Group helper changes into chains, in which each household takes the helper that the next one gives up.
 
-    >>> chains({"a": "wang", "b": "li"}, {"a": "li", "b": "zhang"})
+    >>> group_changes_into_chains({"a": "wang", "b": "li"}, {"a": "li", "b": "zhang"})
     [[('a', 'wang', 'li'), ('b', 'li', 'zhang')]]
-    >>> chains({"a": "wang"}, {"a": "wang", "c": "li"})
+    >>> group_changes_into_chains({"a": "wang"}, {"a": "wang", "c": "li"})
     [[('c', '', 'li')]]
     """
     moves = {
@@ -28,7 +28,7 @@ def chains(before: Mapping[str, str], after: Mapping[str, str]) -> list[list[Mov
     found = []
     # a chain begins with who takes a place that nobody moves into
     for home in sorted(moves, key=lambda home: (moves[home][1] in joined, home)):
-        chain: list[Move] = []
+        chain: list[HelperChange] = []
         here: str | None = home
         while here is not None and here in moves:
             move = moves.pop(here)

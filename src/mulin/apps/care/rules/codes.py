@@ -40,7 +40,7 @@ RISKS: dict[int, Text] = {
     2: _("家里帮不上多少"),
     1: _("多个人照应更好"),
 }
-RHYTHMS: dict[int, Text] = {3: _("三天一次"), 7: _("每周一次"), 14: _("两周一次"), 30: _("每月一次")}
+VISIT_INTERVALS: dict[int, Text] = {3: _("三天一次"), 7: _("每周一次"), 14: _("两周一次"), 30: _("每月一次")}
 OUTCOMES: dict[str, Text] = {
     "well": _("都好"),
     "thing": _("有事要社区办"),
@@ -50,28 +50,28 @@ OUTCOMES: dict[str, Text] = {
 }
 EYES = "eyes"
 NOT_MET, DANGER = "nobody", "danger"
-SAY_MORE = ("thing", "worse", DANGER)  # somebody who works there has to ask what it is
+FOLLOW_UP_OUTCOMES = ("thing", "worse", DANGER)  # somebody who works there has to ask what it is
 
 
-def split(codes: str) -> list[str]:
+def split_codes(codes: str) -> list[str]:
     """Split a stored comma-separated string into its codes.
 
-    >>> split("company,errands"), split("")
+    >>> split_codes("company,errands"), split_codes("")
     (['company', 'errands'], [])
     """
     return [code for code in codes.split(",") if code]
 
 
-def join(codes: Iterable[str], known: dict[str, Text]) -> str:
+def join_codes(codes: Iterable[str], known: dict[str, Text]) -> str:
     """Join the known codes into a string for storage, in their standard order.
 
-    >>> join(["errands", "company", "x"], NEEDS)
+    >>> join_codes(["errands", "company", "x"], NEEDS)
     'company,errands'
     """
     wanted = set(codes)
     return ",".join(code for code in known if code in wanted)
 
 
-def told(codes: str, known: dict[str, Text]) -> list[Text]:
+def list_code_labels(codes: str, known: dict[str, Text]) -> list[Text]:
     """Return the labels of the codes in a stored string."""
-    return [known[code] for code in split(codes) if code in known]
+    return [known[code] for code in split_codes(codes) if code in known]

@@ -9,19 +9,19 @@ from mulin.apps.care.rules.codes import NOT_MET
 FIRST_DAYS = 7  # the first visit comes within a week, whatever the rhythm
 
 
-def first_due(began: date, every: int) -> date:
+def compute_first_visit_due(began: date, every: int) -> date:
     """Return the last day for a pair's first visit.
 
-    >>> first_due(date(2026, 3, 2), 30)
+    >>> compute_first_visit_due(date(2026, 3, 2), 30)
     datetime.date(2026, 3, 9)
     """
     return began + timedelta(days=min(every, FIRST_DAYS))
 
 
-def next_due(visited: date, every: int, outcome: str) -> date:
+def compute_next_visit_due(visited: date, every: int, outcome: str) -> date:
     """Return the last day for the next visit; it is the following day if the resident was not met.
 
-    >>> next_due(date(2026, 3, 2), 14, "well"), next_due(date(2026, 3, 2), 14, "nobody")
+    >>> compute_next_visit_due(date(2026, 3, 2), 14, "well"), compute_next_visit_due(date(2026, 3, 2), 14, "nobody")
     (datetime.date(2026, 3, 16), datetime.date(2026, 3, 3))
     """
     return visited + timedelta(days=1 if outcome == NOT_MET else every)

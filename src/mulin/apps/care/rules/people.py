@@ -5,11 +5,11 @@ from __future__ import annotations
 from mulin.core.gate import Viewer
 
 
-def identity(by: Viewer) -> str:
+def get_actor_uuid(by: Viewer) -> str:
     """Return the actor's uuid: the person's, or the login's for a staff member who is not a resident."""
     return by.person or by.ref.partition(":")[2] or by.ref
 
 
-def among(by: Viewer, *uuids: object) -> bool:
+def is_actor_among(by: Viewer, *uuids: object) -> bool:
     """Return whether the actor is one of these people or logins."""
-    return bool({identity(by), by.ref.partition(":")[2]} - {""} & {str(one) for one in uuids})
+    return bool({get_actor_uuid(by), by.ref.partition(":")[2]} - {""} & {str(one) for one in uuids})

@@ -6,11 +6,11 @@ import json
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-OTHERS = -1  # instead of seconds: whom she helps would need somebody else
+DISPLACES_OTHERS = -1  # instead of seconds: whom she helps would need somebody else
 
 
 @dataclass(frozen=True)
-class Line:
+class ProposedPair:
     """One household's proposed helper, with the walk, the next best helper and the extra seconds that costs.
 
     `guessed` means that one of the two buildings is not on the map, so `walk` is an estimate.
@@ -27,7 +27,7 @@ class Line:
 
 
 @dataclass(frozen=True)
-class Alone:
+class UnpairedHousehold:
     """A household for which no helper was found, with the reason and how many helpers each rule excluded."""
 
     home: str
@@ -37,7 +37,7 @@ class Alone:
 
 
 @dataclass(frozen=True)
-class Proposal:
+class PairingProposal:
     """The complete result of a pairing run, for a worker to review.
 
     `cover` has, for each risk: all households, those covered by the proposal, those covered now, and those
@@ -45,8 +45,8 @@ class Proposal:
     `guessed` means that some buildings are not on the map, so the plan is optimal only for estimated walks.
     """
 
-    lines: tuple[Line, ...]
-    alone: tuple[Alone, ...]
+    lines: tuple[ProposedPair, ...]
+    alone: tuple[UnpairedHousehold, ...]
     cover: tuple[tuple[int, ...], ...]
     walks: tuple[int, ...]
     chains: tuple[tuple[tuple[str, str, str], ...], ...]
@@ -67,13 +67,13 @@ class Proposal:
         return json.dumps(asdict(self), ensure_ascii=False)
 
 
-def _tuples(value: Any) -> Any:
-    return tuple(_tuples(one) for one in value) if isinstance(value, list) else value
+def _convert_lists_to_tuples(value: Any) -> Any:
+    return tuple(_convert_lists_to_tuples(one) for one in value) if isinstance(value, list) else value
 
 
-def read(stored: dict[str, Any]) -> Proposal:
+def parse_proposal(stored: dict[str, Any]) -> PairingProposal:
     """Build a pairing proposal from its stored JSON data."""
-    given = {name: _tuples(value) for name, value in stored.items()}
-    given["lines"] = tuple(Line(**one) for one in stored["lines"])
-    given["alone"] = tuple(Alone(**one) for one in stored["alone"])
-    return Proposal(**given)
+    given = {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
+    given["lines"] = tuple(ProposedPair(**one) for one in stored["lines"])
+    given["alone"] = tuple(UnpairedHousehold(**one) for one in stored["alone"])
+    return PairingProposal(**given)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
-class Start:
+class ReadyPair:
     """A pair that both sides agreed to, and the active pairs that end when it begins."""
 
     pair: int
@@ -15,13 +15,15 @@ class Start:
     ends: frozenset[int] = frozenset()
 
 
-def can_begin(ready: Sequence[Start], active: Mapping[int, set[int]], capacity: Mapping[int, int]) -> list[Start]:
+def list_pairs_within_capacity(
+    ready: Sequence[ReadyPair], active: Mapping[int, set[int]], capacity: Mapping[int, int]
+) -> list[ReadyPair]:
     """Return the ready pairs that fit their helpers' capacity, earliest first; `active` has each helper's pairs.
 
     Two helpers who swap households can only begin together:
 
-    >>> swap = [Start(3, 1, frozenset({20})), Start(4, 2, frozenset({10}))]
-    >>> [len(can_begin(some, {1: {10}, 2: {20}}, {1: 1, 2: 1})) for some in (swap[:1], swap)]
+    >>> swap = [ReadyPair(3, 1, frozenset({20})), ReadyPair(4, 2, frozenset({10}))]
+    >>> [len(list_pairs_within_capacity(some, {1: {10}, 2: {20}}, {1: 1, 2: 1})) for some in (swap[:1], swap)]
     [0, 2]
     """
     left = list(ready)

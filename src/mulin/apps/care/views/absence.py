@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import absence
-from mulin.apps.care.forms.visits import AwayForm
+from mulin.apps.care.forms.visits import AbsenceForm
 from mulin.apps.care.models import Helper
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
@@ -18,18 +18,18 @@ from mulin.core.records.days import to_local_date
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
-def away_page(request: Request, helper: Helper, *, back: str) -> HttpResponse:
+def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpResponse:
     """Show and process the form that records or cancels a helper's absence."""
     by, now = request.viewer, timezone.now()
     if request.POST.get("do") == "back":
-        absence.come_back(helper=helper, by=by, now=now)
+        absence.cancel_helper_absence(helper=helper, by=by, now=now)
         messages.success(request, _("销假了，结对照旧。"))
         return redirect(back)
     initial = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
-    form = AwayForm(request.POST or None, initial=initial)
+    form = AbsenceForm(request.POST or None, initial=initial)
     if form.is_valid():
         with refusal_as_form_error(form):
-            absence.go_away(helper=helper, by=by, now=now, **form.cleaned_data)
+            absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data)
             messages.success(request, _("请好假了。社区会告诉邻居，再找人替班。"))
             return redirect(back)
     context = {"helper": helper, "form": form, "back": back}
@@ -37,7 +37,7 @@ def away_page(request: Request, helper: Helper, *, back: str) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def away(request: Request) -> HttpResponse:
+def edit_own_absence(request: Request) -> HttpResponse:
     """Let the signed-in helper record or cancel an absence."""
     viewer = request.viewer
     if not viewer.person:
@@ -45,4 +45,4 @@ def away(request: Request) -> HttpResponse:
     helper = gate.get_visible_or_404(
         Helper.objects.select_related("person"), viewer, "read", person__uuid=viewer.person
     )
-    return away_page(request, helper, back=reverse("care:mine"))
+    return serve_absence_form(request, helper, back=reverse("care:mine"))

@@ -12,12 +12,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.care.actions import visits
-from mulin.apps.care.forms.visits import PlanForm
+from mulin.apps.care.forms.visits import PlanVisitForm
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.queries import mine as queries
-from mulin.apps.care.queries.near import hers
+from mulin.apps.care.queries.near import list_contacts_with_deadlines
 from mulin.apps.care.rules.codes import OUTCOMES
-from mulin.apps.care.views.doing import alarm, do, say_planned
+from mulin.apps.care.views.doing import describe_danger_advice, dispatch_pair_button, flash_visit_planned
 from mulin.core import gate, storage
 from mulin.core.access.actions.looks import log_access
 from mulin.core.pages import Request, declare_page_access
@@ -25,31 +25,33 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
 from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-VISITING = gettext_noop("上门帮扶")
+ACCESS_PURPOSE = gettext_noop("上门帮扶")
 
 
 @declare_page_access(signed_in=True)
-def mine(request: Request) -> HttpResponse:
+def show_own_care(request: Request) -> HttpResponse:
     """Show whom the viewer helps, who helps the viewer, and what awaits the viewer's answer."""
     viewer, now = request.viewer, timezone.now()
     if not viewer.person:
         raise Http404
-    helped = queries.whom_i_help(viewer)
-    with log_access(subjects=[row.person.uuid for row in helped], field="care", purpose=VISITING, by=viewer, now=now):
+    helped = queries.list_own_helping_pairs(viewer)
+    with log_access(
+        subjects=[row.person.uuid for row in helped], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now
+    ):
         context = {
             "today": to_local_date(now),
-            "helped": queries.told(helped, to_local_date(now)),
-            "asked": queries.asked(viewer),
-            **queries.my_pairs(viewer, now),
-            "contacts": hers(Person.objects.get(uuid=viewer.person)),
+            "helped": queries.list_helped_households(helped, to_local_date(now)),
+            "asked": queries.list_pairs_awaiting_helper(viewer),
+            **queries.group_own_pairs(viewer, now),
+            "contacts": list_contacts_with_deadlines(Person.objects.get(uuid=viewer.person)),
             "now": now,
-            **queries.my_visits(viewer, now),
+            **queries.group_own_visits(viewer, now),
             "outcomes": OUTCOMES,
         }
         return render(request, "care/mine.html", context)
 
 
-def _own(request: Request, uuid: UUID) -> Pair:
+def _get_own_pair_or_404(request: Request, uuid: UUID) -> Pair:
     """Return a pair that the viewer is in or is asked to join; raise 404 for anybody else."""
     viewer = request.viewer
     rows = Pair.objects.select_related("person", "helper__person").filter(uuid=uuid)
@@ -62,34 +64,36 @@ def _own(request: Request, uuid: UUID) -> Pair:
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
-def act(request: Request, uuid: UUID) -> HttpResponse:
+def submit_own_pair_action(request: Request, uuid: UUID) -> HttpResponse:
     """Handle a resident's or helper's button on their own pair."""
     with refusal_as_message(request, messages.WARNING):
-        said = do(pair=_own(request, uuid), data=request.POST, by=request.viewer, now=timezone.now())
+        said = dispatch_pair_button(
+            pair=_get_own_pair_or_404(request, uuid), data=request.POST, by=request.viewer, now=timezone.now()
+        )
         messages.success(request, said)
     return redirect("care:mine")
 
 
 @declare_page_access(signed_in=True, post=True)
-def plan(request: Request, uuid: UUID) -> HttpResponse:
+def plan_own_visit(request: Request, uuid: UUID) -> HttpResponse:
     """Let a helper plan the next visit."""
     viewer, now = request.viewer, timezone.now()
-    pair = next((row for row in queries.whom_i_help(viewer) if row.uuid == uuid), None)
+    pair = next((row for row in queries.list_own_helping_pairs(viewer) if row.uuid == uuid), None)
     if pair is None:
         raise Http404
-    with log_access(subjects=[pair.person.uuid], field="care", purpose=VISITING, by=viewer, now=now):
-        needs = queries.needs(pair)
-    form = PlanForm(request.POST or None, needs=needs)
+    with log_access(subjects=[pair.person.uuid], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now):
+        needs = queries.get_need_codes(pair)
+    form = PlanVisitForm(request.POST or None, needs=needs)
     if form.is_valid():
         with refusal_as_form_error(form):
-            visits.plan(pair=pair, by=viewer, now=now, **form.cleaned_data)
-            say_planned(request, form.cleaned_data["starts_at"])
+            visits.plan_visit(pair=pair, by=viewer, now=now, **form.cleaned_data)
+            flash_visit_planned(request, form.cleaned_data["starts_at"])
             return redirect("care:mine")
     return render(request, "care/plan.html", {"form": form, "pair": pair}, status=get_form_status_code(request))
 
 
 @declare_page_access(signed_in=True)
-def face(request: Request, uuid: UUID) -> HttpResponse:
+def show_helper_portrait(request: Request, uuid: UUID) -> HttpResponse:
     """Return a helper's portrait to the residents being helped and to care workers."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Helper.objects.select_related("photo"), viewer, "read", uuid=uuid)
@@ -100,21 +104,21 @@ def face(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def here(request: Request, code: str) -> HttpResponse:
+def check_in_at_door(request: Request, code: str) -> HttpResponse:
     """Let a helper check in or out with the code on a door card; anybody not paired with that door gets a 404."""
     viewer, now = request.viewer, timezone.now()
-    pair = queries.at_door(viewer, code)
+    pair = queries.find_pair_by_door_code(viewer, code)
     if pair is None:
         raise Http404
-    visit = queries.today(pair, to_local_date(now))
+    visit = queries.find_visit_for_day(pair, to_local_date(now))
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            after = visits.scan(visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now)
+            after = visits.record_door_scan(visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now)
             if after.state == Visit.State.BEGUN:
                 messages.success(request, _("记下了：到了。走的时候再扫一次。"))
                 return redirect("care:here", code)
-            messages.success(request, alarm(after) or _("谢谢您。还要有第三个人核实，时间才算数。"))
+            messages.success(request, describe_danger_advice(after) or _("谢谢您。还要有第三个人核实，时间才算数。"))
             return redirect("care:mine")
         return redirect("care:here", code)
-    with log_access(subjects=[pair.person.uuid], field="care", purpose=VISITING, by=viewer, now=now):
+    with log_access(subjects=[pair.person.uuid], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now):
         return render(request, "care/here.html", {"pair": pair, "visit": visit, "outcomes": OUTCOMES})

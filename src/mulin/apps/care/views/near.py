@@ -10,9 +10,9 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.near import ask as ask_contact
+from mulin.apps.care.actions.near import create_contact_request as ask_contact
 from mulin.apps.care.queries import near as queries
-from mulin.apps.care.queries.mine import helpers_of
+from mulin.apps.care.queries.mine import list_current_helpers
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
@@ -21,30 +21,30 @@ from mulin.core.submit import refusal_as_message
 
 
 @declare_page_access(everybody=True)
-def near(request: Request) -> HttpResponse:
+def show_community_contacts(request: Request) -> HttpResponse:
     """Show the contacts of a chosen community or the viewer's own, with the viewer's helpers and contacts first."""
     every, viewer = list(list_communities()), request.viewer
     chosen = next((place for place in every if place.code == request.GET.get("community")), None)
     chosen = chosen or next((place for place in every if place.path == viewer.home), None)
     me = Person.objects.filter(uuid=viewer.person).first() if chosen and chosen.path == viewer.home else None
-    contacts = list(queries.contacts(chosen.path)) if chosen else []
+    contacts = list(queries.select_community_contacts(chosen.path)) if chosen else []
     context = {
         "chosen": chosen,
         "every": every,
-        "helpers": helpers_of(me) if me else [],
+        "helpers": list_current_helpers(me) if me else [],
         "grids": queries.list_grid_workers(chosen, me.place_path if me else "") if chosen else [],
         "contacts": sorted(contacts, key=lambda one: not (me and me.place_path.startswith(one.place_path))),
-        "measured": queries.measured(every, timezone.now()),
+        "measured": queries.compute_contact_coverage(every, timezone.now()),
     }
     return render(request, "care/near.html", context)
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
-def ask(request: Request, uuid: UUID) -> HttpResponse:
+def request_contact(request: Request, uuid: UUID) -> HttpResponse:
     """Let the signed-in resident ask a contact to get in touch."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
-    contact = queries.get_contact(uuid, person, viewer)
+    contact = queries.get_contact_or_404(uuid, person, viewer)
     with refusal_as_message(request, messages.WARNING):
         ask_contact(contact=contact, person=person, by=viewer, now=timezone.now())
         messages.success(request, _("说好了，%(name)s一天之内联系您。") % {"name": contact.name})

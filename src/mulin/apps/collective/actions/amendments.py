@@ -11,47 +11,53 @@ from django.db.models import Max
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions.contracts import MOST_FEN, drop_pending, find_rival, need_free, need_other_hands
+from mulin.apps.collective.actions.contracts import (
+    MOST_FEN,
+    drop_pending_amendment,
+    find_overlapping_lease,
+    require_actor_not_tenant,
+    require_no_overlapping_lease,
+)
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import Amendment, Contract
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.wording import day, yuan
+from mulin.apps.collective.wording import format_full_date, format_yuan
 from mulin.core.gate import Viewer
 from mulin.core.refusals import require
 
 Kind, State = Amendment.Kind, Amendment.State
 
 
-def _describe(row: Amendment) -> dict[str, Any]:
+def _build_amendment_payload(row: Amendment) -> dict[str, Any]:
     days = {name: value.isoformat() for name in ("first", "ends_on") if (value := getattr(row, name))}
     return {"order": row.order, "kind": row.kind, "fen": row.fen, "why": row.why, **days}
 
 
-def check(row: Amendment) -> None:
+def validate_amendment(row: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
     lease = row.contract
     require(lease.earns, _("只有履行中或者履行过的租赁合同才能减免、变更。"))
-    later = list(queries.dues(lease, row.first)) if row.first else []
+    later = list(queries.list_contract_instalments(lease, row.first)) if row.first else []
     if row.fen or row.kind == Kind.REMISSION:
         require(later and later[0].day == row.first, _("这份合同在那一天没有租金到期。"))
     if row.kind == Kind.REMISSION:
         most = sum(one.fen for one in later)
-        require(0 < row.fen <= most, _("从这一期起的租金一共只有 %(most)s。") % {"most": yuan(most)})
+        require(0 < row.fen <= most, _("从这一期起的租金一共只有 %(most)s。") % {"most": format_yuan(most)})
         return
     require(row.fen or row.ends_on, _("请写新的年租金，或者新的到期日期。"))
     if row.first:
-        require(row.first > queries.arrears_day(lease), _("旧账转来的欠租只能减免。"))
+        require(row.first > queries.get_arrears_due_date(lease), _("旧账转来的欠租只能减免。"))
     if row.ends_on:
-        longest = rent.last_day(lease.starts_on, rent.LONGEST_YEARS)
-        said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。") % {"day": day(longest)}
+        longest = rent.compute_term_end(lease.starts_on, rent.LONGEST_YEARS)
+        said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。") % {"day": format_full_date(longest)}
         require(row.ends_on <= max(longest, lease.ends_on), said)
         require(row.ends_on >= (row.first or lease.starts_on), _("结束的日子要在开始的日子以后。"))
-        need_free(lease, row.ends_on)
+        require_no_overlapping_lease(lease, row.ends_on)
     terms = replace(lease.terms, ends_on=row.ends_on or lease.ends_on, yearly=row.fen or lease.yearly)
-    require(rent.yearly_on(terms, terms.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
+    require(rent.compute_yearly_rent(terms, terms.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
 
 
-def draft(
+def draft_amendment(
     *,
     contract: Contract,
     kind: str,
@@ -67,33 +73,35 @@ def draft(
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need_other_hands(contract, by)
-        require(not queries.pending_amendment(contract), _("这份合同还有一项变更没有决定。请等它生效，或者先撤回。"))
+        require_actor_not_tenant(contract, by)
+        require(
+            not queries.find_pending_amendment(contract), _("这份合同还有一项变更没有决定。请等它生效，或者先撤回。")
+        )
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
         facts = {"first": first if fen else None, "fen": fen, "ends_on": None if kind == Kind.REMISSION else ends_on}
         row = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
-        check(row)
+        validate_amendment(row)
         row.save()
-        held.record_row_hashes(contract.thread, "amendment_drafted", [row], **_describe(row))
+        held.record_row_hashes(contract.thread, "amendment_drafted", [row], **_build_amendment_payload(row))
 
 
-def withdraw(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def withdraw_amendment(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Withdraw a contract's pending amendment. An applied one ends only when its resolution is revoked."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            require(drop_pending(held, contract, why), _("没有等待决定的变更。"))
+            require(drop_pending_amendment(held, contract, why), _("没有等待决定的变更。"))
 
 
-def _settle(lease: Contract) -> None:
+def _rebuild_rent_adjustments(lease: Contract) -> None:
     """Recompute and save a lease's `adjustments` and `next_due` from its applied amendments."""
     applied = lease.amendments.filter(state=State.APPLIED, first__isnull=False).order_by("order")
     listed = [[row.kind, str(row.first), row.fen] for row in applied]
     lease.adjustments = json.dumps(listed) if listed else ""
-    lease.next_due = queries.next_due(lease, queries.paid(lease))
+    lease.next_due = queries.find_next_due_date(lease, queries.get_rent_paid(lease))
     lease.save()
 
 
-def apply(held: BooksTransaction, row: Amendment) -> None:
+def apply_amendment(held: BooksTransaction, row: Amendment) -> None:
     """Apply a validated amendment to its contract. A new end date replaces any early termination."""
     lease = row.contract
     row.state = State.APPLIED
@@ -101,14 +109,19 @@ def apply(held: BooksTransaction, row: Amendment) -> None:
         row.was = lease.ends_on
         lease.ends_on, lease.agreed_until, lease.why, lease.proposed_on = row.ends_on, None, "", None
     row.save()
-    _settle(lease)
+    _rebuild_rent_adjustments(lease)
     was: dict[str, Any] = {"was": row.was.isoformat()} if row.was else {}
     held.record_row_hashes(
-        lease.thread, "amendment_applied", [row, lease], resolution=row.resolution, **_describe(row), **was
+        lease.thread,
+        "amendment_applied",
+        [row, lease],
+        resolution=row.resolution,
+        **_build_amendment_payload(row),
+        **was,
     )
 
 
-def undo(held: BooksTransaction, row: Amendment) -> None:
+def revert_amendment(held: BooksTransaction, row: Amendment) -> None:
     """Revert an amendment whose resolution was revoked.
 
     The earlier end date is restored, unless the asset has been leased again for that time.
@@ -124,8 +137,8 @@ def undo(held: BooksTransaction, row: Amendment) -> None:
         changed = [following]
     elif row.was and lease.agreed_until:  # it has been ended early since
         lease.agreed_until, lease.ends_on = row.was, min(lease.ends_on, row.was)
-    elif row.was and not find_rival(lease, row.was):
+    elif row.was and not find_overlapping_lease(lease, row.was):
         lease.ends_on = row.was
-    _settle(lease)
+    _rebuild_rent_adjustments(lease)
     facts: dict[str, Any] = {"order": row.order, "resolution": row.resolution, "ends_on": lease.ends_on.isoformat()}
     held.record_row_hashes(lease.thread, "amendment_revoked", [row, lease, *changed], **facts)

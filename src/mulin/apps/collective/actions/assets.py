@@ -15,10 +15,10 @@ from mulin.core.gate import Viewer
 from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal, require
 
-CHANGING = ("code", "name", "kind", "area", "fen", "where", "state", "keeper", "missing_on")
+UPDATED_FIELDS = ("code", "name", "kind", "area", "fen", "where", "state", "keeper", "missing_on")
 
 
-class Inventory:
+class AssetIndex:
     """An in-memory index of one group's assets by code and by name."""
 
     def __init__(self, books: Books) -> None:
@@ -63,7 +63,7 @@ class Inventory:
         return found
 
 
-def list_assets(
+def save_assets(
     *, books: Books, rows: Sequence[Asset], by: Viewer, now: datetime, missing: Iterable[Asset] = (), key: str = ""
 ) -> None:
     """Save new and changed assets, and flag those that a complete imported list left out."""
@@ -78,22 +78,22 @@ def list_assets(
         new, changed = [row for row in rows if row.pk is None], [row for row in (*rows, *lacking) if row.pk]
         Asset.objects.bulk_create(new, batch_size=500)
         for row in changed:
-            row.save(update_fields=CHANGING)
+            row.save(update_fields=UPDATED_FIELDS)
         if new or changed:
             held.record_row_hashes(books.thread, "assets_listed", [*new, *changed])
 
 
-def note(*, books: Books, said: Mapping[str, Any], by: Viewer, now: datetime, key: str = "") -> None:
+def add_or_update_asset(*, books: Books, said: Mapping[str, Any], by: Viewer, now: datetime, key: str = "") -> None:
     """Add an asset, or update the one with the same code or name; empty fields keep their values."""
     with books_transaction(books, by=by, now=now):
-        row = Inventory(books).find_matching_asset(said["code"], said["name"], said["where"]) or Asset()
+        row = AssetIndex(books).find_matching_asset(said["code"], said["name"], said["where"]) or Asset()
         for name, value in said.items():
             if value:
                 setattr(row, name, value)
-        list_assets(books=books, rows=[row], by=by, now=now, key=key)
+        save_assets(books=books, rows=[row], by=by, now=now, key=key)
 
 
-def answer(
+def set_asset_state(
     *, books: Books, assets: Sequence[Asset], state: str, note: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record the state of some assets and clear their missing flag; an empty `state` keeps the old one."""
@@ -112,7 +112,7 @@ def answer(
         held.record_row_hashes(books.thread, "assets_answered", assets)
 
 
-def remove(*, books: Books, rows: Sequence[Asset], by: Viewer, now: datetime) -> list[Asset]:
+def undo_asset_import(*, books: Books, rows: Sequence[Asset], by: Viewer, now: datetime) -> list[Asset]:
     """Delete wrongly imported assets; return those kept because a contract now refers to them."""
     with books_transaction(books, by=by, now=now) as held:
         standing = books.contracts.exclude(state=Contract.State.DROPPED)

@@ -9,8 +9,8 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
-from mulin.apps.collective.models import ELSEWHERE, OPENING, Books, LocalRule
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, OPENING, Books, LocalRule
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import create_group
@@ -30,7 +30,7 @@ PLACES = (PlaceKind.VILLAGE, PlaceKind.COMMUNITY, PlaceKind.HAMLET, PlaceKind.CO
 
 def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
     """Open the named group's books, founding the group if needed; return existing books unchanged."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, KEEPER_PERMISSION, place.path)
     require(kind in GROUPS and place.kind in PLACES, _("没有这一类组织。"))
     with write_to_register(by=by, now=now) as writer:
         # There may be no group or books to lock yet, so concurrent openings queue on the place.
@@ -43,7 +43,11 @@ def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime,
             return there
         today = to_local_date(now)
         books = Books(
-            group=group, place_path=place.path, months=months, opened_on=today, next_on=rent.period(today, months)[1]
+            group=group,
+            place_path=place.path,
+            months=months,
+            opened_on=today,
+            next_on=rent.get_accounting_period(today, months)[1],
         )
         held = BooksTransaction(writer, books)
         books.thread = held.open_thread("books", group.name, "open")
@@ -51,33 +55,37 @@ def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime,
     return books
 
 
-def set_months(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
+def set_posting_interval(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Set whether accounts are posted monthly or quarterly. A period that has ended must still be posted."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if not held.is_replay and months != books.months:
-            books.months, books.next_on = months, rent.period(min(books.next_on, held.today), months)[1]
+            books.months, books.next_on = months, rent.get_accounting_period(min(books.next_on, held.today), months)[1]
             held.save_with_entry(books, "books_changed")
 
 
-def record(*, books: Books, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = "") -> None:
+def record_income_and_spending(
+    *, books: Books, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record income and spending on the books; rent and payouts are refused, as they have their own threads."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(all(one.kind not in ELSEWHERE for one in sums), _("租金请记在它的合同上。"))
+        require(all(one.kind not in CONTRACT_AND_PAYOUT_KINDS for one in sums), _("租金请记在它的合同上。"))
         if any(one.kind == OPENING for one in sums):
             there = money.list_unreversed_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
             require(not there, _("开始记账时的结余已经记过了。记错了请先冲销。"))
         money.record_money_lines(books.thread, sums, by=by, now=now)
 
 
-def counter(*, books: Books, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def reverse_money_line(*, books: Books, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Reverse a mistaken line of income or spending with a counter-entry."""
     with books_transaction(books, by=by, now=now):
         money.reverse_money_line(books.thread, line, why=why, by=by, now=now, key=key)
 
 
-def set_rule(*, starts_on: date, source: str, by: Viewer, now: datetime, key: str = "", **figures: int) -> None:
+def create_local_rule(
+    *, starts_on: date, source: str, by: Viewer, now: datetime, key: str = "", **figures: int
+) -> None:
     """Store dated local thresholds with their source. The row never changes, so no register entry is written."""
     if by.ref != SYSTEM.ref and not by.can_somewhere("rules.set"):
         raise Http404

@@ -14,7 +14,7 @@ from mulin.apps.collective import queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import RENT, Amendment, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
-from mulin.apps.collective.wording import day, yuan
+from mulin.apps.collective.wording import format_full_date, format_yuan
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import queries as meetings
@@ -26,11 +26,11 @@ from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal, require
 
 State, Ground = Contract.State, Contract.Ground
-Written = tuple[Contract, Sequence[Asset]]
+ContractWithAssets = tuple[Contract, Sequence[Asset]]
 OLDEST, LONGEST_LISTED, MOST_FEN = date(1950, 1, 1), 100, 10**15
 
 
-class Lettings:
+class ContractValidator:
     """A validator of contracts against a group's signed leases and its current board members."""
 
     def __init__(self, books: Books, today: date) -> None:
@@ -45,17 +45,17 @@ class Lettings:
         require(assets, _("请选租的是哪些资产。"))
         require(OLDEST <= row.starts_on < row.ends_on, _("结束的日子要在开始的日子以后。"))
         require(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止的年份。"))
-        require(rent.yearly_on(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
+        require(rent.compute_yearly_rent(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
         self._validate_legal_basis(row, assets)
         taken = [] if row.state == State.DROPPED else assets  # an old contract that is listed as ended takes nothing
         for asset in taken:
             for other in self.of[asset.pk]:
                 if other.starts_on < row.ends_on and row.starts_on < other.ends_on:
-                    raise Refusal(_overlap(asset, row, other))
+                    raise Refusal(_describe_lease_overlap(asset, row, other))
         kinds = {asset.kind for asset in assets}
         row.books, row.place_path = self.books, self.books.place_path
         if row.pk is None:
-            row.what = _cut("、".join(asset.name for asset in assets), 120)
+            row.what = _truncate_text("、".join(asset.name for asset in assets), 120)
             row.kind = kinds.pop() if len(kinds) == 1 else ""
             row.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
         named = (
@@ -74,25 +74,25 @@ class Lettings:
         elif row.ground == Ground.BEFORE:
             if (row.signed_on or row.starts_on) > self.books.opened_on:
                 said = _("这里从%(day)s起记账，以后签的合同不能当作旧合同登记：请起草，等决议生效再签。")
-                raise Refusal(said % {"day": day(self.books.opened_on)})
+                raise Refusal(said % {"day": format_full_date(self.books.opened_on)})
         else:
             said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。")
-            latest = rent.last_day(row.starts_on, rent.LONGEST_YEARS)
-            require(not rent.is_too_long(row.terms), said % {"day": day(latest)})
+            latest = rent.compute_term_end(row.starts_on, rent.LONGEST_YEARS)
+            require(not rent.exceeds_legal_term(row.terms), said % {"day": format_full_date(latest)})
             require(all(asset.state != Asset.State.GONE for asset in assets), _("已经处置的资产不能出租。"))
 
 
-def _cut(text: str, most: int) -> str:
+def _truncate_text(text: str, most: int) -> str:
     return text if len(text) <= most else f"{text[: most - 1]}…"
 
 
-def _overlap(asset: Asset, *both: Contract) -> str:
+def _describe_lease_overlap(asset: Asset, *both: Contract) -> str:
     named = [
         _("%(tenant)s（%(first)s至%(last)s）")
         % {
             "tenant": f"{one.thread.number} {one.tenant}" if one.pk else one.tenant,
-            "first": day(one.starts_on),
-            "last": day(one.ends_on),
+            "first": format_full_date(one.starts_on),
+            "last": format_full_date(one.ends_on),
         }
         for one in both
     ]
@@ -103,24 +103,24 @@ def _overlap(asset: Asset, *both: Contract) -> str:
     }
 
 
-def counted_from(row: Contract, paid_through: date | None, today: date) -> date:
+def compute_rent_tracking_start(row: Contract, paid_through: date | None, today: date) -> date:
     """Return the day from which an old contract's rent is tracked: `paid_through`, or today if unknown."""
     if paid_through is None:
         return today
     since = rent.add_months(paid_through, -row.months - 1) if row.months else None
-    for due in takewhile(lambda one: one.day < paid_through, rent.dues(row.terms, since)):
+    for due in takewhile(lambda one: one.day < paid_through, rent.list_instalments(row.terms, since)):
         if paid_through < due.until:
             said = _("“已交至”要写一期的最后一天，比如%(one)s或%(other)s；交了一部分的，登记以后再记一笔。")
-            raise Refusal(said % {"one": day(due.day - rent.DAY), "other": day(due.until)})
+            raise Refusal(said % {"one": format_full_date(due.day - rent.DAY), "other": format_full_date(due.until)})
     return paid_through
 
 
-def follow_rent(row: Contract, paid: dict[date, int]) -> None:
+def update_next_due(row: Contract, paid: dict[date, int]) -> None:
     """Set a contract's `next_due` to its first due date not paid in full. The caller saves the row."""
-    row.next_due = queries.next_due(row, paid)
+    row.next_due = queries.find_next_due_date(row, paid)
 
 
-def _describe(row: Contract) -> dict[str, int | str]:
+def _build_terms_payload(row: Contract) -> dict[str, int | str]:
     """Return a contract's terms for a register entry, so that anybody can recompute the rent."""
     days = {name: str(getattr(row, name) or "") for name in ("starts_on", "ends_on", "counts_from")}
     return days | {
@@ -128,27 +128,29 @@ def _describe(row: Contract) -> dict[str, int | str]:
     }
 
 
-def find_older_arrears(row: Contract, arrears: int, today: date) -> int:
+def compute_untracked_arrears(row: Contract, arrears: int, today: date) -> int:
     """Return the part of the old books' arrears that predates the tracked periods, so none is owed twice."""
-    followed = rent.balance(rent.dues(row.terms, row.counts_from), {}, today - rent.DAY).owed
+    followed = rent.compute_rent_balance(rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY).owed
     said = _("照“已交至”算，欠租已经有 %(owed)s，比写的多。请核对；交了一部分的，欠租空着，登记以后再记一笔。")
-    require(not arrears or arrears >= followed, said % {"owed": yuan(followed)})
+    require(not arrears or arrears >= followed, said % {"owed": format_yuan(followed)})
     require(not arrears or (row.counts_from or today) <= today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
     return arrears and arrears - followed
 
 
-def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: datetime, key: str = "") -> list[Contract]:
+def create_contracts(
+    *, books: Books, contracts: Sequence[ContractWithAssets], by: Viewer, now: datetime, key: str = ""
+) -> list[Contract]:
     """Save and number contracts: new ones as drafts, earlier ones and household land contracts as signed."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return list(books.contracts.filter(thread__number=held.earlier_result))
-        lettings = Lettings(books, held.today)
+        lettings = ContractValidator(books, held.today)
         for row, assets in contracts:
             lettings.validate_and_reserve(row, assets)
             if row.state != State.DROPPED:
                 row.state = State.DRAFT if row.ground == Ground.RESOLUTION else State.SIGNED
             row.arrears_on = held.today if row.arrears else None
-            follow_rent(row, {})
+            update_next_due(row, {})
         rows = [row for row, _assets in contracts]
         threads = held.open_threads("contract", ((f"{row.what}的合同", row.state) for row in rows))
         for row, thread in zip(rows, threads, strict=True):
@@ -163,18 +165,18 @@ def write(*, books: Books, contracts: Sequence[Written], by: Viewer, now: dateti
                 row.thread,
                 "contract_drafted" if row.state == State.DRAFT else "contract_listed",
                 [row],
-                terms=_describe(row),
+                terms=_build_terms_payload(row),
             )
     return rows
 
 
-def is_small(row: Contract, rule: LocalRule) -> bool:
+def is_small_contract(row: Contract, rule: LocalRule) -> bool:
     """Return whether a contract is cheap and short enough for board minutes to replace a resolution."""
-    short = row.ends_on <= rent.last_day(row.starts_on, rule.small_years)
-    return bool(rule.small_fen) and short and sum(due.fen for due in rent.dues(row.terms)) <= rule.small_fen
+    short = row.ends_on <= rent.compute_term_end(row.starts_on, rule.small_years)
+    return bool(rule.small_fen) and short and sum(due.fen for due in rent.list_instalments(row.terms)) <= rule.small_fen
 
 
-def _stood_aside(row: Contract) -> bool:
+def _has_insider_recused(row: Contract) -> bool:
     """Return whether the board member linked to the tenant declared a conflict on the contract's item."""
     meeting = Meeting.objects.get(thread__number=row.meeting)
     seats = [name for name, seat in meetings.load_meeting_state(meeting).seats.items() if row.item in seat.conflicts]
@@ -183,13 +185,15 @@ def _stood_aside(row: Contract) -> bool:
     )
 
 
-def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_on: date | None, *, aside: bool) -> date:
+def _require_signing_approval(
+    held: BooksTransaction, row: Contract, minutes: str, minutes_on: date | None, *, aside: bool
+) -> date:
     """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
     if row.in_force_on:
-        since, aside = row.in_force_on, bool(row.insider) and _stood_aside(row)
+        since, aside = row.in_force_on, bool(row.insider) and _has_insider_recused(row)
     else:
         require(
-            is_small(row, LocalRule.get_in_force(held.today)),
+            is_small_contract(row, LocalRule.get_in_force(held.today)),
             _("还没有关于这份合同的生效决议，不能开始。请先交会议决定。"),
         )
         if not minutes or minutes_on is None or minutes_on > held.today:
@@ -200,7 +204,7 @@ def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_o
     return since
 
 
-def sign(
+def sign_contract(
     *,
     contract: Contract,
     signed_on: date,
@@ -219,52 +223,54 @@ def sign(
         if held.is_replay:
             return
         require(row.state == State.DRAFT, _("这份合同已经签了，或者作废了。"))
-        need_other_hands(row, by)
+        require_actor_not_tenant(row, by)
         require(signed_on <= held.today, _("签字的日子不能在将来。"))
         require(starts_on >= row.starts_on, _("不能比草案上写的更早开始。"))
         row.starts_on = starts_on
-        Lettings(held.books, held.today).validate_and_reserve(row, list(row.assets.all()))
-        since = _allowed_from(held, row, minutes, minutes_on, aside=aside)
+        ContractValidator(held.books, held.today).validate_and_reserve(row, list(row.assets.all()))
+        since = _require_signing_approval(held, row, minutes, minutes_on, aside=aside)
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
-        require(min(signed_on, starts_on) >= since, said % {"day": day(since)})
+        require(min(signed_on, starts_on) >= since, said % {"day": format_full_date(since)})
         row.state, row.signed_on = State.SIGNED, signed_on
-        follow_rent(row, {})
-        held.save_with_entry(row, "contract_signed", paper=_keep(row, paper, now), terms=_describe(row))
+        update_next_due(row, {})
+        held.save_with_entry(
+            row, "contract_signed", paper=_attach_signed_copy(row, paper, now), terms=_build_terms_payload(row)
+        )
 
 
-def _keep(row: Contract, paper: bytes, now: datetime) -> str:
+def _attach_signed_copy(row: Contract, paper: bytes, now: datetime) -> str:
     """Attach a contract's signed copy for staff only, as it bears identity numbers; return its hash."""
     row.paper = attachments.create_attachment(row.thread, paper, role="contract", audience=Attachment.STAFF, now=now)
     return row.paper.sha256
 
 
-def file_paper(*, contract: Contract, paper: bytes, by: Viewer, now: datetime, key: str = "") -> None:
+def upload_signed_copy(*, contract: Contract, paper: bytes, by: Viewer, now: datetime, key: str = "") -> None:
     """Attach the signed copy to a contract that was entered without one."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if not held.is_replay:
             require(contract.paper is None, _("签字的合同已经存过了。"))
-            held.save_with_entry(contract, "contract_filed", paper=_keep(contract, paper, now))
+            held.save_with_entry(contract, "contract_filed", paper=_attach_signed_copy(contract, paper, now))
 
 
-def drop(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Void a draft, or an old contract that was entered by mistake and has no rent paid."""
     row = contract
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay or row.state == State.DROPPED:
             return
         require(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("会议变更过的合同不能作废。"))
-        listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.paid(row).values())
+        listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.get_rent_paid(row).values())
         require(row.state == State.DRAFT or listed, _("签了字或者收过租金的合同不能作废，只能提前终止。"))
         if listed and (held.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
-            need_other_hands(row, by)
+            require_actor_not_tenant(row, by)
         row.state, row.why, row.next_due = State.DROPPED, why, None
-        drop_pending(held, row, why)
+        drop_pending_amendment(held, row, why)
         held.save_with_entry(row, "contract_dropped")
 
 
-def drop_pending(held: BooksTransaction, row: Contract, why: str) -> bool:
+def drop_pending_amendment(held: BooksTransaction, row: Contract, why: str) -> bool:
     """Drop a contract's pending amendment; return whether there was one."""
-    pending = queries.pending_amendment(row)
+    pending = queries.find_pending_amendment(row)
     if pending:
         pending.state, pending.dropped_why = Amendment.State.DROPPED, why[:120]
         pending.save()
@@ -272,20 +278,22 @@ def drop_pending(held: BooksTransaction, row: Contract, why: str) -> bool:
     return pending is not None
 
 
-def find_rival(row: Contract, ends_on: date) -> Contract | None:
+def find_overlapping_lease(row: Contract, ends_on: date) -> Contract | None:
     """Return another lease of the same assets that would overlap if this contract ran until `ends_on`."""
     others = Contract.objects.filter(assets__contracts=row, state=State.SIGNED).exclude(pk=row.pk)
     return others.filter(starts_on__lt=ends_on, ends_on__gt=row.starts_on).order_by("starts_on", "pk").first()
 
 
-def need_free(row: Contract, ends_on: date) -> None:
+def require_no_overlapping_lease(row: Contract, ends_on: date) -> None:
     """Refuse an end date that would overlap another lease of the contract's assets."""
-    if rival := find_rival(row, ends_on):
+    if rival := find_overlapping_lease(row, ends_on):
         said = _("%(day)s起已经租给%(tenant)s（%(number)s），不能晚于那一天。")
-        raise Refusal(said % {"day": day(rival.starts_on), "tenant": rival.tenant, "number": rival.thread.number})
+        raise Refusal(
+            said % {"day": format_full_date(rival.starts_on), "tenant": rival.tenant, "number": rival.thread.number}
+        )
 
 
-def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a contract early or correct its termination date; the agreed end date undoes the termination.
 
     Rent is owed up to that day, and backdating does not forgive rent that has fallen due.
@@ -294,29 +302,32 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need_other_hands(row, by)
-        was, agreed = row.ends_on, queries.agreed_end(row)
+        require_actor_not_tenant(row, by)
+        was, agreed = row.ends_on, queries.get_agreed_end_date(row)
         require(
             row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止的日子要在租期以内。")
         )
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
-        require(on > was or on >= rent.public_by(held.today), _("终止的日子最多往回写一个月，免得欠的租金不见了。"))
-        need_free(row, on)
+        require(
+            on > was or on >= rent.get_public_arrears_cutoff(held.today),
+            _("终止的日子最多往回写一个月，免得欠的租金不见了。"),
+        )
+        require_no_overlapping_lease(row, on)
         row.ends_on, row.why, row.agreed_until = (
             (on, why if was == agreed else row.why, agreed) if on < agreed else (on, "", None)
         )
-        follow_rent(row, queries.paid(row))
+        update_next_due(row, queries.get_rent_paid(row))
         verb = "contract_ended" if was == agreed else "end_corrected"
         held.save_with_entry(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
 
 
-def need_other_hands(row: Contract, by: Viewer) -> None:
+def require_actor_not_tenant(row: Contract, by: Viewer) -> None:
     """Refuse an actor whose name is that of the contract's tenant or of the board member behind the tenant."""
     hers = build_name_key(by.name) in {build_name_key(row.tenant), build_name_key(row.insider)} - {""}
     require(not hers, _("自己租的，要由别人来记。"))
 
 
-def pay(
+def record_rent_payment(
     *,
     contract: Contract,
     due: date,
@@ -337,64 +348,70 @@ def pay(
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        unpaid = list(rent.unpaid(queries.dues(contract, due), queries.paid(contract)))
+        unpaid = list(
+            rent.list_unpaid_instalments(
+                queries.list_contract_instalments(contract, due), queries.get_rent_paid(contract)
+            )
+        )
         listed = [one for one in unpaid if one.day <= (through or date.max)]
-        parts, most = rent.spread(listed, fen), sum(one.fen for one in listed)
+        parts, most = rent.allocate_to_instalments(listed, fen), sum(one.fen for one in listed)
         if through:
             require(through >= due, _("“交到哪一期”不能早于租金期次。"))
-            require(fen <= most, _("这几期一共只差 %(left)s。") % {"left": yuan(most)})
+            require(fen <= most, _("这几期一共只差 %(left)s。") % {"left": format_yuan(most)})
         whole = fen <= most and parts == listed[: len(parts)]
         if not (parts and parts[0].day == due and (through or whole)):
             # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
-            parts = [rent.Due(due, due, fen)]
+            parts = [rent.Instalment(due, due, fen)]
         payments = [(contract, one.day, one.fen, on, payer, receipt) for one in parts]
-        pay_all(books=contract.books, payments=payments, by=by, now=now)
+        record_rent_payments(books=contract.books, payments=payments, by=by, now=now)
         contract.refresh_from_db(fields=["next_due"])
 
 
-Payment = tuple[Contract, date, int, date, str, bytes | None]
+RentPayment = tuple[Contract, date, int, date, str, bytes | None]
 
 
-def pay_all(*, books: Books, payments: Sequence[Payment], by: Viewer, now: datetime, key: str = "") -> None:
+def record_rent_payments(
+    *, books: Books, payments: Sequence[RentPayment], by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record several rent payments in one transaction, each against its own due date."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
         rows = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
-        paid, sums = queries.paid_by_thread(books), []
+        paid, sums = queries.get_rent_paid_by_thread(books), []
         for contract, due, fen, on, payer, receipt in payments:
             row, came = rows[contract.pk], paid[contract.thread_id]
-            need_other_hands(row, by)
-            _need_room(row, came, due, fen)
+            require_actor_not_tenant(row, by)
+            _require_within_amount_due(row, came, due, fen)
             came[due] = came.get(due, 0) + fen
             other = f"，由{payer}代交" if payer and build_name_key(payer) != build_name_key(row.tenant) else ""
-            old = due == queries.arrears_day(row)
+            old = due == queries.get_arrears_due_date(row)
             period = "旧账转来的欠租" if old else f"{due.year}年{due.month}月{due.day}日起的租金"
-            what = f"{_cut(row.what, 50)}，{period}{other}"
+            what = f"{_truncate_text(row.what, 50)}，{period}{other}"
             line = money.MoneyLineInput(RENT, fen, on, incoming=True, what=what, about=due.isoformat(), receipt=receipt)
             sums.append((row.thread, line))
         money.record_money_for_threads(sums, by=by, now=now)
         for row in rows.values():
-            follow_rent(row, paid[row.thread_id])
+            update_next_due(row, paid[row.thread_id])
             row.save(update_fields=["next_due"])
 
 
-def _need_room(row: Contract, paid: dict[date, int], due: date, fen: int) -> None:
-    whole = next((one.fen for one in queries.dues(row) if one.day == due), None)
+def _require_within_amount_due(row: Contract, paid: dict[date, int], due: date, fen: int) -> None:
+    whole = next((one.fen for one in queries.list_contract_instalments(row) if one.day == due), None)
     if whole is None:
         raise Refusal(_("这份合同在那一天没有租金到期。"))
     left = whole - paid.get(due, 0)
     twice = _("这一期已经交清了，请看看是不是记重了。真的多交了，请记到下一期。")
     require(left > 0, twice)
-    require(fen <= left, _("这一期只差 %(left)s。多出来的请记到下一期。") % {"left": yuan(left)})
+    require(fen <= left, _("这一期只差 %(left)s。多出来的请记到下一期。") % {"left": format_yuan(left)})
 
 
-def counter(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def reverse_rent_payment(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Reverse a rent payment that was recorded by mistake, so that the rent is owed again."""
     with books_transaction(contract.books, contract, by=by, now=now):
-        need_other_hands(contract, by)
+        require_actor_not_tenant(contract, by)
         money.reverse_money_line(contract.thread, line, why=why, by=by, now=now, key=key)
-        paid = queries.paid(contract)
+        paid = queries.get_rent_paid(contract)
         require(all(fen >= 0 for fen in paid.values()), _("这笔租金已经退还过。请先冲销退款。"))
-        follow_rent(contract, paid)
+        update_next_due(contract, paid)
         contract.save(update_fields=["next_due"])

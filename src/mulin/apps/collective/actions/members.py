@@ -26,21 +26,32 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
-NO_STAKES, NOT_HER_OWN = gettext_lazy("小区的业主没有份额。"), gettext_lazy("自己的份额和账号要由别人来登记。")
+NO_STAKES, NOT_OWN_STAKE = gettext_lazy("小区的业主没有份额。"), gettext_lazy("自己的份额和账号要由别人来登记。")
 NO_HOUSEHOLD = gettext_lazy("份额留在户内，要先有户号。")
 CHANGED_ALREADY = gettext_lazy("这份份额已经终止或者改过了。")
 OUTSIDE = re.compile(r"[ (（]*不在册[)）]?$")  # behind a name: she is not the resident who is called so
-CARRIED = ("books", "place_path", "person", "name", "account", "kind", "household", "payee", "birth_year", "shares")
+CARRIED_OVER_FIELDS = (
+    "books",
+    "place_path",
+    "person",
+    "name",
+    "account",
+    "kind",
+    "household",
+    "payee",
+    "birth_year",
+    "shares",
+)
 
 
-def account_number(text: str) -> str:
+def parse_bank_account(text: str) -> str:
     """Return the digits of a typed bank account or card number; refuse fewer than 8 or more than 32."""
     digits = re.sub(r"[ -]", "", typed.normalize_input(text))
     require(not digits or re.fullmatch(r"[0-9]{8,32}", digits), _("银行账号只有数字，8 到 32 位。"))
     return digits
 
 
-class Rolls:
+class StakeValidator:
     """A validator of new stakes against the existing stakes, in every village, of some people or everybody.
 
     With `before`, only stakes that began before that day count.
@@ -100,24 +111,24 @@ class Rolls:
         self.of[row.person_id].append(row)
 
 
-def _need_other_hands(row: Stake, by: Viewer) -> None:
+def _require_actor_not_member(row: Stake, by: Viewer) -> None:
     """Refuse an actor who holds the stake, or is a namesake: staff logins are seldom linked to a resident."""
     hers = by.person and row.person and str(row.person.uuid) == by.person
     require(
         not hers and not ((row.pk or not row.person) and build_name_key(row.name) == build_name_key(by.name)),
-        NOT_HER_OWN,
+        NOT_OWN_STAKE,
     )
 
 
-def need_free_start(row: Stake, was: date, by: Viewer) -> None:
+def validate_stake_start(row: Stake, was: date, by: Viewer) -> None:
     """Check a stake's corrected start date against the member's earlier stakes, as for a new stake."""
-    _need_other_hands(row, by)
-    Rolls([row.person_id] if row.person_id else [], before=was).validate_new_stake(row.books, row)
+    _require_actor_not_member(row, by)
+    StakeValidator([row.person_id] if row.person_id else [], before=was).validate_new_stake(row.books, row)
 
 
 def _choose_payees(books: Books, rows: Sequence[Stake]) -> None:
     """Choose a payee for each new household: the marked member, else one with an account, else the first."""
-    payees = households.find_payees(books)
+    payees = households.get_household_payees(books)
     for row in sorted(rows, key=lambda row: (not row.payee, not row.account)):
         payee = payees.setdefault(row.household, row) if row.household and not row.kind else payees.get(row.household)
         row.payee = payee is row
@@ -127,105 +138,105 @@ def _choose_payees(books: Books, rows: Sequence[Stake]) -> None:
             row.account = ""
 
 
-def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
+def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
     """Add people to a collective's list of members."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay or not rows:
             return
         people = Person.objects.filter(pk__in=[row.person_id for row in rows]).order_by("pk")
         # locked, because another village may be adding her
-        rolls = Rolls(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
+        rolls = StakeValidator(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
         for row in rows:
-            _need_other_hands(row, by)
+            _require_actor_not_member(row, by)
             rolls.validate_new_stake(books, row)
         _choose_payees(books, rows)
         Stake.objects.bulk_create(rows, batch_size=500)
         held.record_row_hashes(books.thread, "members_admitted", rows)
 
 
-def _tell(held: BooksTransaction, row: Stake, text: str) -> None:
+def _notify_member(held: BooksTransaction, row: Stake, text: str) -> None:
     if row.person and row.person.left_on is None:
         said = f"{held.books.group.name}：{text}有异议请到服务台说。"
         drafts, about = [direct.build_person_addressee(row.person)], held.books.thread.number
         notifications.queue_notifications(app=direct.APP, about=about, text=said, drafts=drafts, now=held.writer.now)
 
 
-def _carry_on(stake: Stake, last: date, why: str, **changes: Any) -> Stake:
+def _create_successor_stake(stake: Stake, last: date, why: str, **changes: Any) -> Stake:
     """End a stake on the day `last` and create its successor with the given changes."""
-    same = {name: getattr(stake, name) for name in CARRIED}
+    same = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
     new = Stake.objects.create(starts_on=max(last + DAY, stake.starts_on), why=why, **same | changes)
     stake.ends_on, stake.ended, stake.ended_why = new.starts_on - DAY, law.CHANGED, why
     stake.save()
     return new
 
 
-def _list_own_rows(stake: Stake) -> list[Stake]:
+def _list_stake_history(stake: Stake) -> list[Stake]:
     """Return all rows of one member's stake, through every change."""
     rows = Stake.objects.filter(books=stake.books_id, person=stake.person_id).order_by("pk")
     return list(rows if stake.person_id else rows.filter(name=stake.name, household=stake.household))
 
 
-def _tell_household(held: BooksTransaction, stake: Stake, text: str) -> None:
+def _notify_other_household_members(held: BooksTransaction, stake: Stake, text: str) -> None:
     rows = held.books.stakes.filter(household=stake.household, ends_on=None).exclude(household="")
     for row in rows.exclude(pk=stake.pk).select_related("person").order_by("pk"):
-        _tell(held, row, text)
+        _notify_member(held, row, text)
 
 
-def keep_in_household(*, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def keep_stake_in_household(*, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record a member's death where the charter leaves the stake to the household (死不减), without a vote."""
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        _need_other_hands(stake, by)
+        _require_actor_not_member(stake, by)
         require(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
         require(stake.household, NO_HOUSEHOLD)
         require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
-        new = _carry_on(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
+        new = _create_successor_stake(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
         held.record_row_hashes(held.books.thread, "stake_kept", [stake, new])
 
 
-def set_household(*, stake: Stake, household: str, by: Viewer, now: datetime, key: str = "") -> None:
+def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Move a member into or out of a household and notify the member, whose money now has another payee."""
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay or household == stake.household:
             return
-        _need_other_hands(stake, by)
+        _require_actor_not_member(stake, by)
         require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于哪个人、哪一户，也没有账号。"))
         require(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
-        payee, rows = households.find_payees(held.books).get(household), _list_own_rows(stake)
+        payee, rows = households.get_household_payees(held.books).get(household), _list_stake_history(stake)
         if payee:
-            _need_other_hands(payee, by)
+            _require_actor_not_member(payee, by)
         for row in rows:
             row.household, row.payee = household, bool(household) and payee is None and not stake.kind
             row.save()
         held.record_row_hashes(held.books.thread, "household_changed", rows)
-        _tell(held, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
+        _notify_member(held, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
 
 
-def change(*, stake: Stake, shares: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Change a member's shares from tomorrow; never backdated, so that decided payouts are unaffected."""
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        _need_other_hands(stake, by)
+        _require_actor_not_member(stake, by)
         require(stake.ends_on is None, CHANGED_ALREADY)
         held.record_row_hashes(
-            held.books.thread, "stake_changed", [stake, _carry_on(stake, held.today, why, shares=shares)]
+            held.books.thread, "stake_changed", [stake, _create_successor_stake(stake, held.today, why, shares=shares)]
         )
-        _tell(
+        _notify_member(
             held,
             stake,
             f"您的份额从 {costs.format_hundredths(stake.shares)} 股改为 {costs.format_hundredths(shares)} 股。",
         )
 
 
-def end(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a membership on a given day, for a reason that the law or the charter allows."""
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        _need_other_hands(stake, by)
-        law.need_lawful_end(reason, why)
+        _require_actor_not_member(stake, by)
+        law.require_lawful_end_reason(reason, why)
         require(stake.ends_on is None, CHANGED_ALREADY)
         require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
         stake.ends_on, stake.ended, stake.ended_why = on, reason, why
@@ -233,10 +244,10 @@ def end(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datet
         held.record_row_hashes(held.books.thread, "member_ended", [stake])
         if reason != "died":
             with translation.override("zh-hans"):
-                _tell(held, stake, f"您的成员身份终止了，原因是{law.ENDS[reason]}。")
+                _notify_member(held, stake, f"您的成员身份终止了，原因是{law.LAWFUL_END_REASONS[reason]}。")
 
 
-def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
+def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Set a member's bank account; a member who gives an account becomes the household's payee.
 
     The whole household is notified, because changing the account is how its money could be stolen.
@@ -248,8 +259,8 @@ def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: s
         takes_over = bool(account and stake.household and stake.ends_on is None and not stake.payee)
         if account == stake.account and not takes_over:
             return
-        _need_other_hands(stake, by)
-        Stake.objects.filter(pk__in=[row.pk for row in _list_own_rows(stake)]).update(account=account)
+        _require_actor_not_member(stake, by)
+        Stake.objects.filter(pk__in=[row.pk for row in _list_stake_history(stake)]).update(account=account)
         changed = [stake]
         if takes_over:
             changed += held.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
@@ -257,12 +268,12 @@ def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: s
                 row.payee = row is stake
                 row.save(update_fields=["payee"])
         held.record_row_hashes(held.books.thread, "account_changed", changed)
-        _tell(held, stake, f"您领分红的账号改为尾号 {account[-4:]}。" if account else "您领分红的账号删掉了。")
+        _notify_member(held, stake, f"您领分红的账号改为尾号 {account[-4:]}。" if account else "您领分红的账号删掉了。")
         if stake.payee and account:
-            _tell_household(held, stake, f"您这一户的分红改由{stake.name}领，账号尾号 {account[-4:]}。")
+            _notify_other_household_members(held, stake, f"您这一户的分红改由{stake.name}领，账号尾号 {account[-4:]}。")
 
 
-def remove(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
+def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
     """Delete stakes entered by mistake; return those kept because they were posted, changed or paid."""
     with books_transaction(books, by=by, now=now) as held:
         posted = " ".join(
@@ -277,9 +288,9 @@ def remove(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) ->
     return stay
 
 
-def strike(*, stake: Stake, by: Viewer, now: datetime) -> None:
+def remove_mistaken_member(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
     with books_transaction(stake.books, by=by, now=now) as held:
-        stays = remove(books=held.books, rows=[stake], by=by, now=now)
+        stays = delete_mistaken_stakes(books=held.books, rows=[stake], by=by, now=now)
         require(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
-        _tell(held, stake, "您的名字当作登记错了，从成员名单上去掉了。")
+        _notify_member(held, stake, "您的名字当作登记错了，从成员名单上去掉了。")

@@ -13,7 +13,7 @@ from mulin.apps.collective import board, households, queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import RETURNED, SHARED, Books, Payout, Portion, Stake
 from mulin.apps.collective.rules import sharing
-from mulin.apps.collective.wording import day, yuan
+from mulin.apps.collective.wording import format_full_date, format_yuan
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct, personal
@@ -24,16 +24,16 @@ from mulin.core.refusals import require
 State = Payout.State
 
 
-def proof(portions: Iterable[Portion]) -> str:
+def hash_portions(portions: Iterable[Portion]) -> str:
     """Return one SHA-256 hash over the stake and amount of every portion."""
     return hashlib.sha256(" ".join(f"{one.stake.uuid}:{one.fen}" for one in portions).encode()).hexdigest()
 
 
-def _holding(books: Books) -> QuerySet[Stake]:
+def _list_member_stakes_with_shares(books: Books) -> QuerySet[Stake]:
     return books.stakes.filter(shares__gt=0).exclude(kind=Stake.Kind.COLLECTIVE)
 
 
-def plan(
+def create_payout_plan(
     *,
     books: Books,
     title: str,
@@ -50,19 +50,22 @@ def plan(
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return books.payouts.get(thread__number=held.earlier_result)
-        require(queries.on(_holding(books), held.today).exists(), _("还没有登记成员和份额，没法分配。"))
+        require(
+            queries.filter_stakes_held_on(_list_member_stakes_with_shares(books), held.today).exists(),
+            _("还没有登记成员和份额，没法分配。"),
+        )
         require(reserve + welfare < fen, _("提留以后没有剩下可分的了。"))
         require(pay_on >= held.today, _("打算发放的日子不能在过去。"))
         waiting = sum(one.fen - one.paid for one in books.payouts.filter(state__in=[State.DRAFT, State.DECIDED]))
-        left = board.account(books, held.today, held.today)["closing"] - waiting
-        require(fen <= left, _("账上的结余除去别的方案，只有 %(left)s。") % {"left": yuan(left)})
+        left = board.compute_account_summary(books, held.today, held.today)["closing"] - waiting
+        require(fen <= left, _("账上的结余除去别的方案，只有 %(left)s。") % {"left": format_yuan(left)})
         row = Payout(books=books, title=title, fen=fen, reserve=reserve, welfare=welfare, pay_on=pay_on, source=source)
         row.thread = held.open_thread("payout", f"{books.group.name}{title}", row.state)
         held.save_with_entry(row, "payout_planned")
     return row
 
 
-def _tell(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
+def _notify_payout_recipients(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
     personal.withdraw_pending_notes([row.thread.number], now=held.writer.now)  # each decision replaces the one before
     living = row.portions.filter(stake__person__left_on=None).select_related("stake__person")
@@ -73,35 +76,37 @@ def _tell(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     )
 
 
-def share(held: BooksTransaction, row: Payout) -> bool:
+def allocate_portions(held: BooksTransaction, row: Payout) -> bool:
     """Create the portions of an approved plan; return False if no member has shares. The caller saves it."""
     decided = row.decided_on or held.today
-    stakes = list(queries.on(held.books.stakes.filter(shares__gt=0), decided).order_by("pk"))
+    stakes = list(queries.filter_stakes_held_on(held.books.stakes.filter(shares__gt=0), decided).order_by("pk"))
     if all(stake.kind == Stake.Kind.COLLECTIVE for stake in stakes):
         return False
     shares = [stake.shares for stake in stakes]
-    given = sharing.share_out(row.shared, shares)
+    given = sharing.apportion_by_stakes(row.shared, shares)
     portions = [Portion(payout=row, stake=stake, fen=fen) for stake, fen in zip(stakes, given, strict=True)]
     Portion.objects.bulk_create(portions, batch_size=500)
     own = [one.fen for one in portions if one.stake.kind == Stake.Kind.COLLECTIVE]
     row.state, row.members, row.shares, row.retained = State.DECIDED, len(stakes) - len(own), sum(shares), sum(own)
-    row.odd, row.proof = sharing.left_over(row.shared, shares), proof(portions)
-    _tell(held, row, f"“{row.title}”定下来了。您分多少，凭邻里卡能看，也可以到服务台问。", "定了，分多少可问服务台")
+    row.odd, row.proof = sharing.count_leftover_fen(row.shared, shares), hash_portions(portions)
+    _notify_payout_recipients(
+        held, row, f"“{row.title}”定下来了。您分多少，凭邻里卡能看，也可以到服务台问。", "定了，分多少可问服务台"
+    )
     return True
 
 
-def take_back(held: BooksTransaction, row: Payout) -> None:
+def stop_revoked_payout(held: BooksTransaction, row: Payout) -> None:
     """Stop further payment of a plan whose resolution was revoked. The caller saves the plan."""
     if row.paid:
         row.state = State.PAID
         return
-    _tell(held, row, f"“{row.title}”的决议撤销了，先不发。", "决议撤销了，先不发")
+    _notify_payout_recipients(held, row, f"“{row.title}”的决议撤销了，先不发。", "决议撤销了，先不发")
     row.portions.all().delete()
     row.state, row.members, row.shares, row.odd, row.proof = State.DRAFT, 0, 0, 0, ""
     row.retained = row.unpaid = 0
 
 
-def _mark_unpaid(row: Payout, payments: Sequence[households.Payment]) -> None:
+def _mark_unpaid(row: Payout, payments: Sequence[households.HouseholdPayment]) -> None:
     row.portions.filter(unpaid=True).update(unpaid=False)
     portions = [portion for one in payments for portion in one.portions]
     for portion in portions:
@@ -111,7 +116,7 @@ def _mark_unpaid(row: Payout, payments: Sequence[households.Payment]) -> None:
     row.state = State.DECIDED if payments else State.PAID
 
 
-def pay(
+def record_payout_payment(
     *,
     payout: Payout,
     on: date,
@@ -128,8 +133,8 @@ def pay(
             return
         require(row.state == State.DECIDED, _("决议生效以后才能发，而且只发一次。"))
         since = row.in_force_on or on
-        require(on >= since, _("发放的日子不能早于决议生效的%(day)s。") % {"day": day(since)})
-        waiting = households.select_open(row, households.list_payments(row))
+        require(on >= since, _("发放的日子不能早于决议生效的%(day)s。") % {"day": format_full_date(since)})
+        waiting = households.filter_outstanding_payments(row, households.list_household_payments(row))
         left, owed = [one for one in waiting if one.key in without], row.payable - row.paid
         require(len(left) == len(set(without)), _("名单刚有变动，请重新勾选。"))
         require(not left or len(left) < len(waiting), _("勾的是没有发到的户，不能全部勾上。"))
@@ -140,7 +145,7 @@ def pay(
         held.save_with_entry(row, "payout_paid", **({"unpaid": row.unpaid} if left else {}))
 
 
-def take_return(
+def record_returned_payments(
     *, payout: Payout, payments: Collection[str], on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record that some households' payments came back, as when a bank rejects an account, and are owed again."""
@@ -148,7 +153,7 @@ def take_return(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        listed = households.list_payments(row) if row.paid else []
+        listed = households.list_household_payments(row) if row.paid else []
         back = [one for one in listed if one.key in payments and not one.portions[0].unpaid]
         require(back and len(back) == len(set(payments)), _("只有已经发出去的才能退回。"))
         first = min(line.day for line in money.list_unreversed_lines(money.list_money_lines(row.thread)))
@@ -157,11 +162,11 @@ def take_return(
         money.record_money_lines(row.thread, [line], by=by, now=now)
         _mark_unpaid(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
         if row.revoked:
-            take_back(held, row)
+            stop_revoked_payout(held, row)
         held.save_with_entry(row, "payout_returned", fen=line.fen, why=why)
 
 
-def withdraw(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Drop an undecided payout plan, or reverse a plan's payments that were recorded by mistake."""
     row = payout
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
@@ -177,5 +182,5 @@ def withdraw(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = 
         _mark_unpaid(row, [])
         row.state = State.DECIDED
         if row.revoked:
-            take_back(held, row)
+            stop_revoked_payout(held, row)
         held.save_with_entry(row, "payout_unpaid")

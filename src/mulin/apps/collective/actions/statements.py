@@ -19,7 +19,7 @@ from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 
 
-def _freeze(held: BooksTransaction, row: Statement, title: str) -> Statement:
+def _get_or_create_statement(held: BooksTransaction, row: Statement, title: str) -> Statement:
     """Save a new statement, or return the existing one with identical content."""
     same = held.books.statements.filter(kind=row.kind, content=row.content, upto=row.upto).first()
     if same is not None:
@@ -30,7 +30,7 @@ def _freeze(held: BooksTransaction, row: Statement, title: str) -> Statement:
     return row
 
 
-def of_account(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
+def create_account_statement(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
     """Freeze a statement of a period's accounts, with today's assets and contracts."""
     with books_transaction(books, by=by, now=now) as held:
         require(first <= last <= held.today, _("请选公布哪一段时间的账。"))
@@ -38,16 +38,18 @@ def of_account(*, books: Books, first: date, last: date, by: Viewer, now: dateti
             kind=Statement.Kind.ACCOUNT,
             first=first,
             last=last,
-            content=canon.dumps(board.whole(books, first, last, held.today)),
-            upto=queries.lines(books).aggregate(upto=Max("pk"))["upto"] or 0,
+            content=canon.dumps(board.build_board_content(books, first, last, held.today)),
+            upto=queries.list_money_lines(books).aggregate(upto=Max("pk"))["upto"] or 0,
         )
-        return _freeze(held, row, f"的账（{first.year}年{first.month}月{first.day}日至{last.month}月{last.day}日）")
+        return _get_or_create_statement(
+            held, row, f"的账（{first.year}年{first.month}月{first.day}日至{last.month}月{last.day}日）"
+        )
 
 
-def of_members(*, books: Books, by: Viewer, now: datetime) -> Statement:
+def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> Statement:
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
     with books_transaction(books, by=by, now=now) as held:
-        rows = list(queries.on(books.stakes.all(), held.today).order_by("pk"))
+        rows = list(queries.filter_stakes_held_on(books.stakes.all(), held.today).order_by("pk"))
         require(rows, _("还没有登记成员。"))
         content = {
             "day": held.today.isoformat(),
@@ -57,10 +59,12 @@ def of_members(*, books: Books, by: Viewer, now: datetime) -> Statement:
         if any(row.kind for row in rows):
             content["members"] = sum(not row.kind for row in rows)
         row = Statement(kind=Statement.Kind.MEMBERS, first=held.today, last=held.today, content=canon.dumps(content))
-        return _freeze(held, row, "的成员名单")
+        return _get_or_create_statement(held, row, "的成员名单")
 
 
-def post(*, statement: Statement, on: date, where: str, photo: bytes, by: Viewer, now: datetime, key: str = "") -> None:
+def record_statement_posting(
+    *, statement: Statement, on: date, where: str, photo: bytes, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record that a statement was posted, which starts the objection period. Member list photos are private."""
     row, books = statement, statement.books
     with books_transaction(books, row, by=by, now=now, key=key) as held:
@@ -77,7 +81,9 @@ def post(*, statement: Statement, on: date, where: str, photo: bytes, by: Viewer
         held.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
         posted, was = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None), books.next_on
         # Periods may be posted out of order: skip every period that a posted statement already covers.
-        while posted.filter(first__lte=rent.period(books.next_on, books.months)[0], last__gte=books.next_on).exists():
-            books.next_on = rent.period(books.next_on + rent.DAY, books.months)[1]
+        while posted.filter(
+            first__lte=rent.get_accounting_period(books.next_on, books.months)[0], last__gte=books.next_on
+        ).exists():
+            books.next_on = rent.get_accounting_period(books.next_on + rent.DAY, books.months)[1]
         if books.next_on != was:
             held.save_with_entry(books, "books_posted")

@@ -9,7 +9,7 @@ from datetime import date, datetime
 from typing import Any
 
 from mulin.apps.collective.models import Books, Entered
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.core.gate import Viewer
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.days import to_local_date
@@ -68,7 +68,7 @@ def books_transaction(
         return BooksTransaction(writer, books)
 
     def authorize(held: BooksTransaction) -> None:
-        require_permission_at(by, VERB, held.books.place_path)
+        require_permission_at(by, KEEPER_PERMISSION, held.books.place_path)
 
     with action_transaction(lock, authorize, by=by, now=now, key=key, default_result="") as held:
         for row in rows:

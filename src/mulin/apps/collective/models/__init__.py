@@ -1,7 +1,7 @@
 """Models of a collective's or estate's books: assets, contracts, stakes, payouts and statements."""
 
 from mulin.apps.collective.models.books import (
-    ELSEWHERE,
+    CONTRACT_AND_PAYOUT_KINDS,
     KINDS,
     OPENING,
     REFUND,
@@ -15,11 +15,11 @@ from mulin.apps.collective.models.books import (
     LocalRule,
     Statement,
 )
-from mulin.apps.collective.models.contracts import TERMS, Amendment, Contract, build_terms
+from mulin.apps.collective.models.contracts import TERMS, Amendment, Contract, build_rent_terms
 from mulin.apps.collective.models.members import Payout, Portion, Stake
 
 __all__ = [
-    "ELSEWHERE",
+    "CONTRACT_AND_PAYOUT_KINDS",
     "KINDS",
     "OPENING",
     "REFUND",
@@ -38,5 +38,5 @@ __all__ = [
     "Portion",
     "Stake",
     "Statement",
-    "build_terms",
+    "build_rent_terms",
 ]

@@ -33,7 +33,7 @@ KINDS = {
     SHARED: money.MoneyCategory(_("分给成员"), incoming=False),
     REFUND: money.MoneyCategory(_("退还租金"), incoming=False),
 }
-ELSEWHERE = frozenset({RENT, REFUND, SHARED, RETURNED})  # these stand on a contract or a plan
+CONTRACT_AND_PAYOUT_KINDS = frozenset({RENT, REFUND, SHARED, RETURNED})  # these stand on a contract or a plan
 
 
 class Entered(models.Model):

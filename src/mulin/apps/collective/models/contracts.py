@@ -16,12 +16,12 @@ from mulin.core.records.models import Thread
 TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years", "rise_fen", "adjustments")
 
 
-def build_terms(*columns: Any) -> rent.Terms:
-    """Build `rent.Terms` from the values of a contract's `TERMS` columns."""
+def build_rent_terms(*columns: Any) -> rent.RentTerms:
+    """Build `rent.RentTerms` from the values of a contract's `TERMS` columns."""
     *plain, adjustments = columns
     listed = json.loads(adjustments) if adjustments else ()
-    changes = tuple(rent.Adjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in listed)
-    return rent.Terms(*[*plain, changes])
+    changes = tuple(rent.RentAdjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in listed)
+    return rent.RentTerms(*[*plain, changes])
 
 
 class Contract(Decided):
@@ -102,9 +102,9 @@ class Contract(Decided):
         return self.what
 
     @property
-    def terms(self) -> rent.Terms:
+    def terms(self) -> rent.RentTerms:
         """Return the terms from which the rent is computed."""
-        return build_terms(*(getattr(self, name) for name in TERMS))
+        return build_rent_terms(*(getattr(self, name) for name in TERMS))
 
     @property
     def earns(self) -> bool:

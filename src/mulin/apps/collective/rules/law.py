@@ -14,7 +14,7 @@ ENDING_DAYS = 90  # before its end a contract is proposed for the agenda
 MISTAKE_DAYS, DROPPED_DAYS = 7, 100  # a contract dropped later than the first stays on the board for the second
 POSTING_DAYS = 15  # after a period, to put up its account
 
-ENDS = {
+LAWFUL_END_REASONS = {
     "died": _("去世"),
     "nationality": _("丧失中国国籍"),
     "elsewhere": _("已经是别的集体经济组织的成员"),
@@ -22,7 +22,7 @@ ENDS = {
     "left": _("本人书面申请退出"),
     "charter": _("章程规定的其他情形"),
 }
-NO_ENDS = {
+UNLAWFUL_END_REASONS = {
     "marriage": _("结婚"),
     "divorce": _("离婚、丧偶"),
     "study": _("上学、服役"),
@@ -30,20 +30,25 @@ NO_ENDS = {
     "prison": _("服刑"),
 }
 CHANGED = "changed"  # her stake goes on in another row
-_NO_END = re.compile("结婚|嫁|入赘|离婚|离异|丧偶|[上就升]学|读书|大学|服役|参军|当兵|务工|打工|经商|服刑|判刑|坐牢")
-_STAYS = _(
+_UNLAWFUL_REASON_PATTERN = re.compile(
+    "结婚|嫁|入赘|离婚|离异|丧偶|[上就升]学|读书|大学|服役|参军|当兵|务工|打工|经商|服刑|判刑|坐牢"
+)
+_UNLAWFUL_END_MESSAGE = _(
     "成员不因为上学、服役、务工、经商、离婚、丧偶、服刑而丧失身份；结了婚，还没有成为别处成员的，也不能取消"
     "（《农村集体经济组织法》第 8、18 条）。"
 )
 
 
-def need_lawful_end(reason: str, ground: str) -> None:
+def require_lawful_end_reason(reason: str, ground: str) -> None:
     """Refuse an unlawful reason for ending a membership, even one attributed to the charter."""
-    require(reason in ENDS and not (reason == "charter" and _NO_END.search(ground)), _STAYS)
+    require(
+        reason in LAWFUL_END_REASONS and not (reason == "charter" and _UNLAWFUL_REASON_PATTERN.search(ground)),
+        _UNLAWFUL_END_MESSAGE,
+    )
     require(ground.strip(), _("请写凭什么：哪份证明、哪个组织，或者章程第几条。"))
 
 
-BOTH = (
+COMMON_PROVISIONS = (
     Provision(_("租赁期限不得超过二十年。"), laws.CIVIL_CODE, (705,)),
     Provision(_("新合同要先有生效的决议才能开始；合同到期前 90 天列入下次会议。")),
     Provision(_("租金到期一个月还没交的，向大家公布。")),

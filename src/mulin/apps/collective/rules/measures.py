@@ -30,22 +30,22 @@ _RISE_BY_SUM = re.compile(
 )
 
 
-def area(text: str) -> int:
+def parse_asset_area(text: str) -> int:
     """Parse an area that names its unit into hundredths of a square metre."""
     return typed.parse_area(text).hundredths
 
 
-def fen(text: str, head: str = "") -> int:
+def parse_amount_in_fen(text: str, head: str = "") -> int:
     """Parse an amount, which may be zero; a bare number is in the column heading's unit, else in yuan."""
     return typed.parse_money(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
 
 
-def yearly(text: str, head: str, unit: str | None = None) -> int:
+def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     """Parse a rent cell into fen per year; the cell or its column heading must name the period.
 
     A bare figure is in `unit`; without one, in the unit that the head names.
 
-    >>> yearly("1500元/月", "租金"), yearly("1.8", "年租金", "万元")
+    >>> parse_yearly_rent("1500元/月", "租金"), parse_yearly_rent("1.8", "年租金", "万元")
     (1800000, 1800000)
     """
     figure, _slash, per = typed.normalize_for_parsing(text).partition("/")
@@ -56,14 +56,16 @@ def yearly(text: str, head: str, unit: str | None = None) -> int:
     if len(periods) != 1 or _SEVERAL.search(typed.convert_chinese_numerals(where)):
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
         raise typed.build_quoting_refusal(said, text)
-    return (fen(figure, head) if unit is None else typed.parse_money(figure, unit).hundredths) * periods.pop()
+    return (
+        parse_amount_in_fen(figure, head) if unit is None else typed.parse_money(figure, unit).hundredths
+    ) * periods.pop()
 
 
 @lru_cache(maxsize=64)
-def rise(text: str) -> tuple[int, int]:
+def parse_percent_increase(text: str) -> tuple[int, int]:
     """Parse a rent increase into (hundredths of a percent, interval in years).
 
-    >>> rise("每三年递增5%"), rise("2.5％"), rise("不递增")
+    >>> parse_percent_increase("每三年递增5%"), parse_percent_increase("2.5％"), parse_percent_increase("不递增")
     ((500, 3), (250, 1), (0, 1))
     """
     written = re.sub(r"(?<!\d) | (?!\d)", "", typed.convert_chinese_numerals(typed.normalize_for_parsing(text)))
@@ -78,10 +80,10 @@ def rise(text: str) -> tuple[int, int]:
     raise typed.build_quoting_refusal(_("看不懂“%(text)s”。请像“每年3%%”或“每3年5%%”这样写。"), text)
 
 
-def rise_by_sum(text: str) -> tuple[int, int] | None:
+def parse_fixed_increase(text: str) -> tuple[int, int] | None:
     """Parse a fixed rent increase into (fen, interval in years), or return None if the text is not one.
 
-    >>> rise_by_sum("每两年递增500元"), rise_by_sum("每年3%")
+    >>> parse_fixed_increase("每两年递增500元"), parse_fixed_increase("每年3%")
     ((50000, 2), None)
     """
     found = _RISE_BY_SUM.fullmatch(
@@ -89,16 +91,18 @@ def rise_by_sum(text: str) -> tuple[int, int] | None:
     )
     if found is None or _ROUGHLY.search(text):
         return None
-    return fen((found["sum"] or found["ahead"]).replace("yuan", "元")), int(found["years"] or found["every"] or 1)
+    return parse_amount_in_fen((found["sum"] or found["ahead"]).replace("yuan", "元")), int(
+        found["years"] or found["every"] or 1
+    )
 
 
-def any_rise(text: str) -> tuple[int, int, int]:
+def parse_rent_increase(text: str) -> tuple[int, int, int]:
     """Parse a percentage or fixed increase into a contract's (rise, rise_years, rise_fen) fields."""
-    by_sum = rise_by_sum(text)
-    return (0, by_sum[1], by_sum[0]) if by_sum else (*rise(text), 0)
+    by_sum = parse_fixed_increase(text)
+    return (0, by_sum[1], by_sum[0]) if by_sum else (*parse_percent_increase(text), 0)
 
 
-def stake(text: str) -> int:
+def parse_shares(text: str) -> int:
     """Parse a number of shares, which may be zero, into hundredths of a share."""
     with catch_refusal():
         shares = typed.parse_counted_quantity(text, "股", "份")

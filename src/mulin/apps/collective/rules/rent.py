@@ -12,12 +12,12 @@ from statistics import median_high, median_low
 DAY = timedelta(days=1)
 ONCE = 0  # as `months`: all of it on the first day
 LONGEST_YEARS, LONG_YEARS = 20, 10
-WHOLE = 10_000  # a rise is counted in hundredths of a percent
+HUNDRED_PERCENT = 10_000  # a rise is counted in hundredths of a percent
 REMISSION, NEW_RENT = "remission", "terms"
 
 
 @dataclass(frozen=True)
-class Adjustment:
+class RentAdjustment:
     """A change to the rent from a due date on: a total amount remitted, or a new yearly rent."""
 
     kind: str
@@ -26,7 +26,7 @@ class Adjustment:
 
 
 @dataclass(frozen=True)
-class Terms:
+class RentTerms:
     """A lease's dates and first-year rent, paid in advance every `months` months.
 
     Every `rise_years` the rent goes up by the percentage `rise` or the amount `rise_fen`. `adjustments`
@@ -40,11 +40,11 @@ class Terms:
     rise: int = 0
     rise_years: int = 1
     rise_fen: int = 0
-    adjustments: tuple[Adjustment, ...] = ()
+    adjustments: tuple[RentAdjustment, ...] = ()
 
 
 @dataclass(frozen=True)
-class Due:
+class Instalment:
     """A rent instalment: its due date, the last day it covers and its amount."""
 
     day: date
@@ -53,7 +53,7 @@ class Due:
 
 
 @dataclass(frozen=True)
-class Balance:
+class RentBalance:
     """The rent due, paid and owed by a day. `ahead` was paid for later dates or overpaid."""
 
     due: int
@@ -72,138 +72,140 @@ def add_months(day: date, months: int) -> date:
     return date(year, month + 1, min(day.day, monthrange(year, month + 1)[1]) if day.day > 28 else day.day)
 
 
-def period(day: date, months: int) -> tuple[date, date]:
+def get_accounting_period(day: date, months: int) -> tuple[date, date]:
     """Return the first and last day of the month or quarter that contains a day."""
     first = date(day.year, (day.month - 1) // months * months + 1, 1)
     return first, add_months(first, months) - DAY
 
 
-def last_day(starts_on: date, years: int) -> date:
+def compute_term_end(starts_on: date, years: int) -> date:
     """Return the last day of a term of the given number of years."""
     return add_months(starts_on, 12 * years) - DAY
 
 
-def rounded(top: int, bottom: int) -> int:
+def divide_half_up(top: int, bottom: int) -> int:
     """Divide two integers, rounding a half up."""
     return (2 * top + bottom) // (2 * bottom)
 
 
-def _of_year(terms: Terms, year: int, day: date) -> int:
+def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
     """Return a lease year's rent. A new rent replaces the old; increases continue on the agreed dates."""
     fen, risen = terms.yearly, 0
     for one in terms.adjustments:
         if one.kind == NEW_RENT and one.first <= day:
-            fen, risen = one.fen, _months_to(terms, one.first) // 12 // terms.rise_years
+            fen, risen = one.fen, _count_months_since_start(terms, one.first) // 12 // terms.rise_years
     steps = max(0, year // terms.rise_years - risen)
     for _step in range(steps if terms.rise else 0):
-        fen = rounded(fen * (WHOLE + terms.rise), WHOLE)
+        fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
     return fen + steps * terms.rise_fen
 
 
-def _months_to(terms: Terms, day: date) -> int:
+def _count_months_since_start(terms: RentTerms, day: date) -> int:
     months = (day.year - terms.starts_on.year) * 12 + day.month - terms.starts_on.month
     return max(0, months - (add_months(terms.starts_on, months) > day))
 
 
-def yearly_on(terms: Terms, day: date) -> int:
+def compute_yearly_rent(terms: RentTerms, day: date) -> int:
     """Return the yearly rent on a day, including the increases up to then."""
-    return _of_year(terms, _months_to(terms, min(day, terms.ends_on)) // 12, max(day, terms.starts_on))
+    return _compute_rent_for_year(
+        terms, _count_months_since_start(terms, min(day, terms.ends_on)) // 12, max(day, terms.starts_on)
+    )
 
 
-def _instalments(terms: Terms, months: int, since: date) -> Iterator[Due]:
+def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterator[Instalment]:
     parts = 12 // months
-    for order in count(_months_to(terms, since) // months):
+    for order in count(_count_months_since_start(terms, since) // months):
         day, following = (add_months(terms.starts_on, n * months) for n in (order, order + 1))
         if day > terms.ends_on or (order and day == terms.ends_on):  # 1 May to 1 May means whole years
             return
         year, part = divmod(order, parts)
-        rent, until = _of_year(terms, year, day), min(following - DAY, terms.ends_on)
+        rent, until = _compute_rent_for_year(terms, year, day), min(following - DAY, terms.ends_on)
         # A difference of cumulative amounts, so that a year's instalments add up to its rent exactly.
         whole = rent * (part + 1) // parts - rent * part // parts
-        yield Due(day, until, rounded(whole * ((until - day).days + 1), (following - day).days))
+        yield Instalment(day, until, divide_half_up(whole * ((until - day).days + 1), (following - day).days))
 
 
-def dues(terms: Terms, since: date | None = None) -> Iterator[Due]:
+def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
     """Return the rent instalments from `since` on. A year's add up to its rent; a short last one is prorated.
 
-    >>> [due.fen for due in dues(Terms(date(2026, 1, 1), date(2027, 2, 14), 100_001, months=6, rise=1000))]
+    >>> [due.fen for due in list_instalments(RentTerms(date(2026, 1, 1), date(2027, 2, 14), 100_001, months=6, rise=1000))]
     [50000, 50001, 13674]
     """
     first = since or terms.starts_on
     if terms.months == ONCE:
-        whole = sum(due.fen for due in _instalments(terms, 12, terms.starts_on))
-        found: Iterable[Due] = [Due(terms.starts_on, terms.ends_on, whole)]
+        whole = sum(due.fen for due in _generate_instalments(terms, 12, terms.starts_on))
+        found: Iterable[Instalment] = [Instalment(terms.starts_on, terms.ends_on, whole)]
     else:
-        found = _instalments(terms, terms.months, first)
+        found = _generate_instalments(terms, terms.months, first)
     return (due for due in found if due.day >= first and due.fen)
 
 
-def remit(listed: Iterable[Due], terms: Terms) -> Iterator[Due]:
+def apply_remissions(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
     """Yield instalments less remissions; each remission starts at its first date and carries over."""
     waiting, left = [one for one in terms.adjustments if one.kind == REMISSION], 0
     for due in listed:
         left += sum(one.fen for one in waiting if one.first <= due.day)
         waiting, taken = [one for one in waiting if one.first > due.day], min(left, due.fen)
         left -= taken
-        yield Due(due.day, due.until, due.fen - taken) if taken else due
+        yield Instalment(due.day, due.until, due.fen - taken) if taken else due
 
 
-def spread(listed: Iterable[Due], fen: int) -> list[Due]:
+def allocate_to_instalments(listed: Iterable[Instalment], fen: int) -> list[Instalment]:
     """Split an amount over instalments in the given order, each up to its own amount."""
     parts = []
     for due in listed:
         if fen <= 0:
             break
-        parts.append(Due(due.day, due.until, min(fen, due.fen)))
+        parts.append(Instalment(due.day, due.until, min(fen, due.fen)))
         fen -= due.fen
     return parts
 
 
-def overpaid(listed: Iterable[Due], paid: Mapping[date, int]) -> list[Due]:
+def list_overpayments(listed: Iterable[Instalment], paid: Mapping[date, int]) -> list[Instalment]:
     """Return the amount paid beyond the rent due, for each overpaid due date."""
     due = {one.day: one.fen for one in listed}
-    return [Due(day, day, over) for day, fen in sorted(paid.items()) if (over := fen - due.get(day, 0)) > 0]
+    return [Instalment(day, day, over) for day, fen in sorted(paid.items()) if (over := fen - due.get(day, 0)) > 0]
 
 
-def balance(listed: Iterable[Due], paid: Mapping[date, int], day: date) -> Balance:
+def compute_rent_balance(listed: Iterable[Instalment], paid: Mapping[date, int], day: date) -> RentBalance:
     """Return the rent due, paid and owed on a day, given the payments for each due date."""
     due = settled = owed = 0
     for one in takewhile(lambda one: one.day <= day, listed):
         came = paid.get(one.day, 0)
         due, settled, owed = due + one.fen, settled + min(came, one.fen), owed + max(0, one.fen - came)
-    return Balance(due, settled, owed, sum(paid.values()) - settled)
+    return RentBalance(due, settled, owed, sum(paid.values()) - settled)
 
 
-def unpaid(listed: Iterable[Due], paid: Mapping[date, int]) -> Iterator[Due]:
+def list_unpaid_instalments(listed: Iterable[Instalment], paid: Mapping[date, int]) -> Iterator[Instalment]:
     """Return the unpaid remainder of each instalment that is not paid in full."""
-    return (Due(one.day, one.until, left) for one in listed if (left := one.fen - paid.get(one.day, 0)) > 0)
+    return (Instalment(one.day, one.until, left) for one in listed if (left := one.fen - paid.get(one.day, 0)) > 0)
 
 
-def public_by(today: date) -> date:
+def get_public_arrears_cutoff(today: date) -> date:
     """Return the date a month ago; unpaid rent that was due by then is shown publicly."""
     return add_months(today, -1)
 
 
-def price(terms: Terms, area: int, day: date) -> int:
+def compute_unit_price(terms: RentTerms, area: int, day: date) -> int:
     """Return the rent in fen per square metre and year; `area` is in hundredths of a square metre."""
-    return rounded(yearly_on(terms, day) * 100, area)
+    return divide_half_up(compute_yearly_rent(terms, day) * 100, area)
 
 
-def usual(others: Sequence[int]) -> int:
+def compute_median_price(others: Sequence[int]) -> int:
     """Return the median of some prices, or 0 if there are none."""
-    return rounded(median_low(others) + median_high(others), 2) if others else 0
+    return divide_half_up(median_low(others) + median_high(others), 2) if others else 0
 
 
-def is_cheap(own: int, usual_price: int) -> bool:
+def is_underpriced(own: int, usual_price: int) -> bool:
     """Return whether a price is at most two thirds of the usual price."""
     return bool(usual_price) and 3 * own <= 2 * usual_price
 
 
-def is_long(terms: Terms) -> bool:
+def is_long_lease(terms: RentTerms) -> bool:
     """Return whether a lease runs for ten years or more."""
-    return terms.ends_on >= last_day(terms.starts_on, LONG_YEARS)
+    return terms.ends_on >= compute_term_end(terms.starts_on, LONG_YEARS)
 
 
-def is_too_long(terms: Terms) -> bool:
+def exceeds_legal_term(terms: RentTerms) -> bool:
     """Return whether a lease exceeds the twenty years that article 705 of the Civil Code allows."""
-    return terms.ends_on > last_day(terms.starts_on, LONGEST_YEARS)
+    return terms.ends_on > compute_term_end(terms.starts_on, LONGEST_YEARS)

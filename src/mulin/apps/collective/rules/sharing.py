@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 
-def share_out(fen: int, stakes: Sequence[int]) -> list[int]:
+def apportion_by_stakes(fen: int, stakes: Sequence[int]) -> list[int]:
     """Divide an amount in proportion to stakes by the largest remainder method; ties go to the first.
 
-    >>> share_out(1000, [1, 1, 1]), share_out(100, [2, 5, 7])
+    >>> apportion_by_stakes(1000, [1, 1, 1]), apportion_by_stakes(100, [2, 5, 7])
     ([334, 333, 333], [14, 36, 50])
     """
     whole = sum(stakes)
@@ -19,7 +19,7 @@ def share_out(fen: int, stakes: Sequence[int]) -> list[int]:
     return given
 
 
-def left_over(fen: int, stakes: Sequence[int]) -> int:
+def count_leftover_fen(fen: int, stakes: Sequence[int]) -> int:
     """Return the number of stakes that get one fen more than their rounded-down part."""
     whole = sum(stakes)
     return fen - sum(fen * stake // whole for stake in stakes)

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective import forms
 from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import Books, Contract, LocalRule
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.views import staff
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -25,25 +25,27 @@ from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Lis
 FIGURES = ("small_years", "large_fen", "large_days", "objection_days")
 
 
-def _build_actions(request: Request, rule: LocalRule) -> dict[str, Action]:
+def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Action]:
     by, actions = request.viewer, {}
     if by.can_somewhere("rules.set"):
         initial = {name: getattr(rule, name) for name in FIGURES} | {"small_fen": rule.small_fen or None}
-        actions["rule"] = staff.build_action(
+        actions["rule"] = staff.build_form_action(
             request,
             _("修改本地规定"),
-            partial(forms.RuleForm, initial=initial),
-            bookkeeping.set_rule,
+            partial(forms.LocalRuleForm, initial=initial),
+            bookkeeping.create_local_rule,
             note=_("对全街道生效，连同文件依据一起公开。"),
             button=_("保存"),
             icon="scale",
         )
-    if by.can_somewhere(VERB) and by.can_somewhere("places.edit"):  # it may have to found the group
-        places = Place.objects.filter(by.build_scope_filter(VERB, "path"), kind__in=bookkeeping.PLACES).order_by("path")
-        actions["open"] = staff.build_action(
+    if by.can_somewhere(KEEPER_PERMISSION) and by.can_somewhere("places.edit"):  # it may have to found the group
+        places = Place.objects.filter(
+            by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES
+        ).order_by("path")
+        actions["open"] = staff.build_form_action(
             request,
             _("建账"),
-            partial(forms.BooksForm, places=places),
+            partial(forms.OpenBooksForm, places=places),
             bookkeeping.open_books,
             note=_("建账后，这个组织的资产、合同和收支都对居民公开。"),
             icon="plus",
@@ -51,23 +53,31 @@ def _build_actions(request: Request, rule: LocalRule) -> dict[str, Action]:
     return actions
 
 
-def list_books(request: Request, rule: LocalRule) -> Listing:
+def build_books_listing(request: Request, rule: LocalRule) -> Listing:
     """Build the staff list of books. Overdue rent is counted only where the viewer keeps the books."""
     by, today = request.viewer, timezone.localdate()
     rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
         running=Count("contracts", filter=Q(contracts__state=Contract.State.SIGNED, contracts__ends_on__gte=today)),
-        late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.build_scope_filter(VERB)),
+        late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.build_scope_filter(KEEPER_PERMISSION)),
     )
-    conditions = {"mine": by.build_scope_filter(VERB), "rent": Q(late__gt=0), "account": Q(next_on__lt=today)}
+    conditions = {
+        "mine": by.build_scope_filter(KEEPER_PERMISSION),
+        "rent": Q(late__gt=0),
+        "account": Q(next_on__lt=today),
+    }
     labels = {"mine": _("我负责的"), "rent": _("有欠租"), "account": _("账目待公布")}
 
     def name_cell(row: Books) -> Cell:
-        name = "desk" if by.can(VERB, row.place_path) else "board"
+        name = "desk" if by.can(KEEPER_PERMISSION, row.place_path) else "board"
         return Cell(row.group.title, reverse(f"collective:{name}", args=[row.thread.number]), row.thread.number)
 
     def late_cell(row: Any) -> Cell:
-        href = f"{staff.link_section(row, 'contracts').href}?due=late"
-        return Cell(row.late, href, style="late") if row.late else Cell(0 if by.can(VERB, row.place_path) else "")
+        href = f"{staff.build_section_link(row, 'contracts').href}?due=late"
+        return (
+            Cell(row.late, href, style="late")
+            if row.late
+            else Cell(0 if by.can(KEEPER_PERMISSION, row.place_path) else "")
+        )
 
     return Listing(
         title=_("集体资产"),
@@ -96,7 +106,7 @@ def list_books(request: Request, rule: LocalRule) -> Listing:
             ),
         ],
         export=Export(NOBODY),
-        actions=_build_actions(request, rule),
+        actions=_build_books_list_actions(request, rule),
         primary="open",
         empty=_("还没有哪个组织在这里公开账目。"),
     )

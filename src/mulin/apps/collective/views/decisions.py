@@ -24,32 +24,34 @@ CHANGES = (
 )
 
 
-def _find_resolution(row: motions.Draft) -> Thread | None:
+def _find_pending_resolution(row: motions.Draft) -> Thread | None:
     """Return the passed resolution with a draft's exact motion that is not yet in force, or None."""
     waiting = Entry.objects.filter(thread__kind="resolution", thread__state__in=("passed", "posted"))
     about = waiting.filter(verb="resolution_passed", payload__contains=row.thread.number)
     for entry in about.select_related("thread").order_by("-seq"):
-        if motions.is_own_motion(row, json.loads(entry.payload)["text"]):
+        if motions.matches_draft_motion(row, json.loads(entry.payload)["text"]):
             return entry.thread
     return None
 
 
-def describe_decision(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
+def build_decision_context(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
     """Return the template context for a thread's agenda items, its changes and its pending motion."""
     lines = list(parse_entry_rows(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
     refused = lines[-1] if waiting and lines and lines[-1].verb == "left_undecided" else None
     return {
         "items": list(AgendaItem.objects.filter(about=thread.number).select_related("meeting__thread").order_by("pk")),
-        "changes": [(line.at, entry_text.TELL[line.verb], entry_text.describe(line)) for line in lines],
-        "motion": motions.word_motion(waiting) if waiting else "",
-        "undecided": entry_text.describe(refused) if refused else "",
+        "changes": [
+            (line.at, entry_text.ENTRY_TITLES[line.verb], entry_text.describe_collective_entry(line)) for line in lines
+        ],
+        "motion": motions.format_draft_motion(waiting) if waiting else "",
+        "undecided": entry_text.describe_collective_entry(refused) if refused else "",
     }
 
 
-def find_meeting_step(row: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:
+def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:
     """Return the hint and action for a draft's next step: proposal, meeting or resolution."""
     calls = by.can("meeting.call", row.books.place_path)
-    if resolution := _find_resolution(row):
+    if resolution := _find_pending_resolution(row):
         name = "deliberation:resolution_desk" if calls else "deliberation:resolution"
         link = Link(_("查看决议"), reverse(name, args=[resolution.number]), "scale")
         if resolution.state == "passed":
@@ -58,7 +60,7 @@ def find_meeting_step(row: motions.Draft, items: Sequence[AgendaItem], by: Viewe
     coming = [one for one in items if one.meeting.state in COMING and one.purpose != "hear" and not one.disposition]
     if coming:
         meeting = coming[-1].meeting
-        href = staff.page_of(meeting) if calls else reverse("deliberation:meeting", args=[meeting.thread.number])
+        href = staff.get_staff_url(meeting) if calls else reverse("deliberation:meeting", args=[meeting.thread.number])
         return _("已列入会议议题，等待表决。"), Link(_("查看会议"), href, "vote")
     if not calls:
         return _("须经会议表决，请书记提交会议。"), ""

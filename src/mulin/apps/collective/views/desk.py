@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import board, forms, queries
 from mulin.apps.collective.actions import assets, contracts, payouts, statements
 from mulin.apps.collective.actions import books as bookkeeping
-from mulin.apps.collective.models import ELSEWHERE, KINDS, Books, Contract, Statement
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Books, Contract, Statement
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import staff
 from mulin.core import costs
@@ -25,37 +25,41 @@ from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 LISTED, HISTORY = 50, 20
-OWN_KINDS = {code: kind for code, kind in KINDS.items() if code not in ELSEWHERE}
+OWN_KINDS = {code: kind for code, kind in KINDS.items() if code not in CONTRACT_AND_PAYOUT_KINDS}
 
 
-def _money(books: Books, form: MoneyForm, **acting: Any) -> None:
-    bookkeeping.record(books=books, sums=[form.build_money_line()], key=form.cleaned_data["key"], **acting)
+def _submit_money_form(books: Books, form: MoneyForm, **acting: Any) -> None:
+    bookkeeping.record_income_and_spending(
+        books=books, sums=[form.build_money_line()], key=form.cleaned_data["key"], **acting
+    )
 
 
-def _asset(books: Books, *, key: str, by: Any, now: Any, **said: Any) -> None:
-    assets.note(books=books, said=said, key=key, by=by, now=now)
+def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **said: Any) -> None:
+    assets.add_or_update_asset(books=books, said=said, key=key, by=by, now=now)
 
 
-def _write(books: Books, form: forms.TermsForm, **acting: Any) -> Contract:
+def _submit_contract_form(books: Books, form: forms.ContractTermsForm, **acting: Any) -> Contract:
     row, said = form.contract(), form.cleaned_data
     if row.ground == Contract.Ground.BEFORE:
-        row.counts_from = contracts.counted_from(row, said["paid_through"], to_local_date(acting["now"]))
-        row.arrears = contracts.find_older_arrears(row, said["arrears"] or 0, to_local_date(acting["now"]))
-    return contracts.write(books=books, contracts=[(row, list(said["assets"]))], key=said["key"], **acting)[0]
+        row.counts_from = contracts.compute_rent_tracking_start(row, said["paid_through"], to_local_date(acting["now"]))
+        row.arrears = contracts.compute_untracked_arrears(row, said["arrears"] or 0, to_local_date(acting["now"]))
+    return contracts.create_contracts(books=books, contracts=[(row, list(said["assets"]))], key=said["key"], **acting)[
+        0
+    ]
 
 
-def _account(books: Books, form: forms.PeriodForm, **acting: Any) -> Statement:
+def _submit_statement_form(books: Books, form: forms.PeriodForm, **acting: Any) -> Statement:
     first, last = form.periods[form.cleaned_data["period"]]
-    return statements.of_account(books=books, first=first, last=last, **acting)
+    return statements.create_account_statement(books=books, first=first, last=last, **acting)
 
 
-def _like(books: Books, number: str) -> dict[str, Any]:
+def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
     """Return initial form data copied from another contract; a renewal starts after a signed one ends."""
     row = books.contracts.filter(thread__number=number.replace("\x00", "")).first() if number else None
     if row is None:
         return {}
     same = {name: getattr(row, name) for name in ("tenant", "insider", "months", "found", "starts_on", "ends_on")}
-    same |= {"assets": list(row.assets.all()), "yearly": rent.yearly_on(row.terms, row.ends_on) or None}
+    same |= {"assets": list(row.assets.all()), "yearly": rent.compute_yearly_rent(row.terms, row.ends_on) or None}
     if row.rise:
         same["rise"] = f"每{row.rise_years}年{row.rise / 100:g}%"
     if row.rise_fen:
@@ -65,7 +69,7 @@ def _like(books: Books, number: str) -> dict[str, Any]:
     return same | {"yearly": row.yearly, "because": row.because}
 
 
-def _known_asset(books: Books, uuid: str) -> dict[str, Any]:
+def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
     """Return initial form data for an asset, which is corrected by resubmitting its code or name."""
     names = ("name", "code", "kind", "where", "keeper")
     found = (one for one in books.assets.values("uuid", *names) if str(one["uuid"]) == uuid) if uuid else iter(())
@@ -74,14 +78,14 @@ def _known_asset(books: Books, uuid: str) -> dict[str, Any]:
 
 def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
     """Return all actions on a group's books by name; each list page offers a subset."""
-    asked, build = request.GET, partial(staff.build_action, request)
+    asked, build = request.GET, partial(staff.build_form_action, request)
     of_money, of_assets = _("收支和公示"), _("资产和合同")
     lacking = books.assets.exclude(missing_on=None) if asked.get("missing") else books.assets.all()
     actions = {
         "money": build(
             _("登记收支"),
             partial(MoneyForm, kinds=OWN_KINDS),
-            partial(_money, books),
+            partial(_submit_money_form, books),
             takes_form=True,
             note=_("保存后立即公开，不能修改，只能冲销。租金请在合同里登记。"),
             icon="plus",
@@ -90,7 +94,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         "counter": build(
             _("冲销"),
             partial(MoneyReversalForm, rows=money.list_money_lines(books.thread), initial={"line": asked.get("line")}),
-            partial(bookkeeping.counter, books=books),
+            partial(bookkeeping.reverse_money_line, books=books),
             note=_("原记录和冲销原因都公开。租金请在合同里冲销。"),
             icon="undo-2",
             group=of_money,
@@ -98,7 +102,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         "account": build(
             _("公布账目"),
             partial(forms.PeriodForm, books=books),
-            partial(_account, books),
+            partial(_submit_statement_form, books),
             takes_form=True,
             note=_("生成这一期的公示，内容从此不变。下一步打印、张贴并上传照片。"),
             icon="megaphone",
@@ -106,16 +110,16 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         ),
         "plan": build(
             _("拟订分配方案"),
-            forms.PlanForm,
-            partial(payouts.plan, books=books),
+            forms.PayoutPlanForm,
+            partial(payouts.create_payout_plan, books=books),
             note=_("方案立即公开。决议生效后，按表决当天的份额算出每人的金额。"),
             icon="piggy-bank",
             group=of_money,
         ),
         "months": build(
             _("设置公布周期"),
-            partial(forms.MonthsForm, initial={"months": books.months}),
-            partial(bookkeeping.set_months, books=books),
+            partial(forms.PostingIntervalForm, initial={"months": books.months}),
+            partial(bookkeeping.set_posting_interval, books=books),
             note=_("已经到期还没有公布的账目，仍须公布。"),
             button=_("保存"),
             icon="calendar-days",
@@ -123,26 +127,28 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         ),
         "asset": build(
             _("登记资产"),
-            partial(forms.AssetForm, initial=_known_asset(books, asked.get("asset", ""))),
-            partial(_asset, books),
+            partial(forms.AssetForm, initial=_build_initial_from_asset(books, asked.get("asset", ""))),
+            partial(_submit_asset_form, books),
             note=_("资产清单公开。编号或名称相同的，更正原有资产，空着的项不变。"),
             icon="plus",
             group=of_assets,
         ),
         "state": build(
             _("变更资产状态"),
-            partial(forms.StateForm, assets=lacking),
-            partial(assets.answer, books=books),
+            partial(forms.AssetStateForm, assets=lacking),
+            partial(assets.set_asset_state, books=books),
             note=_("状态和说明公开。已处置的，请写明处置方式和依据的决议。"),
             icon="building-2",
             group=of_assets,
         ),
         "draft": build(
             _("起草合同"),
-            lambda *sent, ticked=(): forms.DraftForm(
-                *sent, books=books, initial={"assets": ticked} | _like(books, asked.get("like", ""))
+            lambda *sent, ticked=(): forms.DraftContractForm(
+                *sent,
+                books=books,
+                initial={"assets": ticked} | _build_initial_from_contract(books, asked.get("like", "")),
             ),
-            partial(_write, books),
+            partial(_submit_contract_form, books),
             takes_form=True,
             note=_("草案立即公开，条款不能再改。决议生效后才能签订。"),
             icon="pencil-line",
@@ -150,8 +156,8 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         ),
         "earlier": build(
             _("补录已有合同"),
-            partial(forms.EarlierForm, books=books),
-            partial(_write, books),
+            partial(forms.ExistingContractForm, books=books),
+            partial(_submit_contract_form, books),
             takes_form=True,
             note=_("只用于建账以前签订的合同和家庭承包。保存后立即公开。"),
             icon="file-text",
@@ -162,9 +168,11 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
 
 
 def _find_next_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
-    here = staff.page_of(books)
+    here = staff.get_staff_url(books)
     if unposted:
-        return _("公示已生成，请打印、张贴并上传照片。"), Link(_("登记张贴"), f"{staff.page_of(unposted)}?do=post")
+        return _("公示已生成，请打印、张贴并上传照片。"), Link(
+            _("登记张贴"), f"{staff.get_staff_url(unposted)}?do=post"
+        )
     if books.next_on < timezone.localdate():
         return _("上一期的账目还没有公布。"), "account"
     if books.assets.exclude(missing_on=None).exists():
@@ -174,37 +182,37 @@ def _find_next_step(books: Books, unposted: Statement | None) -> tuple[str, str 
     return "", "money"
 
 
-def _describe_books(books: Books) -> dict[str, Any]:
+def _build_books_context(books: Books) -> dict[str, Any]:
     today, rows = timezone.localdate(), books.contracts.select_related("thread")
     late = list(rows.filter(next_due__lte=today).order_by("next_due", "pk"))
-    paid = queries.paid_by_thread(books) if late else {}
-    owed = [(row, queries.owed(row, paid[row.thread_id], today)) for row in late]
+    paid = queries.get_rent_paid_by_thread(books) if late else {}
+    owed = [(row, queries.compute_rent_owed(row, paid[row.thread_id], today)) for row in late]
     return {
         "late": owed[:LISTED],
         "owed": sum(fen for _row, fen in owed),
-        "public_by": rent.public_by(today),
-        "ending": queries.ending(rows, today).order_by("ends_on", "pk")[:LISTED],
+        "public_by": rent.get_public_arrears_cutoff(today),
+        "ending": queries.filter_expiring_leases(rows, today).order_by("ends_on", "pk")[:LISTED],
         "drafts": rows.filter(state=Contract.State.DRAFT).order_by("pk")[:LISTED],
         "missing": books.assets.exclude(missing_on=None).order_by("pk")[:LISTED],
-        "balance": board.account(books, today, today)["closing"],
+        "balance": board.compute_account_summary(books, today, today)["closing"],
         "asset_count": books.assets.count(),
         "running_count": rows.filter(state=Contract.State.SIGNED, ends_on__gte=today).count(),
         "account_owed": books.next_on < today,
-        "history": staff.list_history(books.thread, HISTORY),
+        "history": staff.build_books_timeline(books.thread, HISTORY),
         "history_limit": HISTORY,
         "today": today,
     }
 
 
-@declare_page_access(verb=VERB, post=True)
-def desk(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def show_books_desk(request: Request, number: str) -> HttpResponse:
     """Show the open work in a group's books, or the action named by `?do=`."""
-    books = staff.get_kept_books(request, number)
+    books = staff.get_managed_books_or_404(request, number)
     # A statement that was made again before it hung is superseded by the later one.
     latest = books.statements.select_related("thread").defer("content").order_by("-pk")
     newest = (latest.filter(kind=kind).first() for kind in Statement.Kind.values)
     turn, next_step = _find_next_step(books, next((one for one in newest if one and not one.posted_on), None))
-    shown = {"books": books, "turn": turn, "sections": staff.list_sections(books, "desk")}
+    shown = {"books": books, "turn": turn, "sections": staff.list_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,
         number=number,
@@ -212,7 +220,7 @@ def desk(request: Request, number: str) -> HttpResponse:
         parent=Link(_("集体资产"), reverse("collective:overview")),
         template="collective/desk.html",
         facts="collective/books_facts.html",
-        context=lambda: shown | _describe_books(books),
+        context=lambda: shown | _build_books_context(books),
     )
     links = [
         Link(_("导入会计的表"), reverse("imports:assets"), "upload", _("资产和合同")),

@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries, wording
 from mulin.apps.collective.models import KINDS, Asset, Books, Contract, Statement
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import staff
 from mulin.apps.collective.views.desk import build_books_actions
@@ -44,7 +44,7 @@ from mulin.core.workbench.action_pages import Text
 ALL = ListTab(_("全部"))
 
 
-def serve_section(
+def serve_books_section(
     request: Request, books: Books, section: str, names: Sequence[str] = (), **parts: Any
 ) -> HttpResponse:
     """Serve one list tab of a group's books with the named actions; the last is the primary button."""
@@ -52,28 +52,28 @@ def serve_section(
     defaults: dict[str, Any] = {
         "title": staff.SECTIONS[section],
         "subtitle": books.group.title,
-        "parent": Link(books.group.title, staff.page_of(books)),
+        "parent": Link(books.group.title, staff.get_staff_url(books)),
         "export": Export(NOBODY),
         "actions": offered,
         "primary": names[-1] if names else "",
     }
-    context = {"books": books, "sections": staff.list_sections(books, section)}
+    context = {"books": books, "sections": staff.list_books_tabs(books, section)}
     return serve_list(request, Listing(**defaults | parts), "collective/section_list.html", context)
 
 
-def _any_of(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
+def _build_any_of_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
     def apply(rows: Any, ticked: list[str]) -> Any:
         return rows.filter(reduce(or_, (options[one][1] for one in ticked)))
 
     return ChoiceFilter(name, label, [(value, word) for value, (word, _condition) in options.items()], apply=apply)
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_contracts(request: Request, number: str) -> HttpResponse:
     """List a group's contracts with the rent owed on each."""
-    books, today = staff.get_kept_books(request, number), timezone.localdate()
+    books, today = staff.get_managed_books_or_404(request, number), timezone.localdate()
     rows = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
-    paid = queries.paid_by_thread(books)
+    paid = queries.get_rent_paid_by_thread(books)
     states = {
         "draft": Q(state="draft", in_force_on=None),
         "allowed": Q(state="draft", in_force_on__isnull=False),
@@ -83,26 +83,33 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     }
     due: dict[str, tuple[Text, Q]] = {
         "late": (_("有欠租"), Q(next_due__lte=today)),
-        "ending": (_("九十天内到期"), Q(pk__in=queries.ending(books.contracts.all(), today).values("pk"))),
+        "ending": (
+            _("九十天内到期"),
+            Q(pk__in=queries.filter_expiring_leases(books.contracts.all(), today).values("pk")),
+        ),
     }
-    return serve_section(
+    return serve_books_section(
         request,
         books,
         "contracts",
         ("earlier", "draft"),
         rows=rows,
         columns=[
-            Column(_("租赁资产"), lambda row: Cell(row.what, staff.page_of(row), row.thread.number), sort="what"),
+            Column(_("租赁资产"), lambda row: Cell(row.what, staff.get_staff_url(row), row.thread.number), sort="what"),
             Column(_("编号"), "thread__number", shown=False),
-            Column(_("状态"), staff.contract_state_cell),
+            Column(_("状态"), staff.build_contract_state_cell),
             Column(_("承租方"), "tenant", sort="tenant"),
             Column(_("起始日期"), "starts_on", shown=False),
             Column(_("到期日期"), "ends_on", sort="ends_on"),
-            Column(_("年租金"), lambda row: staff.money_cell(rent.yearly_on(row.terms, today)), numeric=True),
+            Column(
+                _("年租金"),
+                lambda row: staff.build_money_cell(rent.compute_yearly_rent(row.terms, today)),
+                numeric=True,
+            ),
             Column(_("应收日期"), "next_due", sort="next_due"),
             Column(
                 _("欠租"),
-                lambda row: staff.money_cell(queries.owed(row, paid[row.thread_id], today), "late"),
+                lambda row: staff.build_money_cell(queries.compute_rent_owed(row, paid[row.thread_id], today), "late"),
                 numeric=True,
             ),
         ],
@@ -114,8 +121,10 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("资产、承租方或编号"), ["what", "tenant", "thread__number"]),
-            _any_of("state", _("状态"), {name: (staff.CONTRACT_STATES[name][0], q) for name, q in states.items()}),
-            _any_of("due", _("只看"), due),
+            _build_any_of_filter(
+                "state", _("状态"), {name: (staff.CONTRACT_STATES[name][0], q) for name, q in states.items()}
+            ),
+            _build_any_of_filter("due", _("只看"), due),
             DateFilter(_("到期日期"), "ends_on"),
         ],
         links=[Link(_("导入表格"), reverse("imports:contracts"), "upload")],
@@ -123,7 +132,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     )
 
 
-def _use_cell(row: Any) -> Cell:
+def _build_asset_use_cell(row: Any) -> Cell:
     if row.missing_on:
         return Cell(_("去向待核实"), style=staff.WAITING)
     if row.let:
@@ -131,10 +140,10 @@ def _use_cell(row: Any) -> Cell:
     return Cell(row.get_state_display(), note=row.note)
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
-    books, today = staff.get_kept_books(request, number), timezone.localdate()
+    books, today = staff.get_managed_books_or_404(request, number), timezone.localdate()
     let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
     actions = build_books_actions(request, books)
 
@@ -145,7 +154,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     def draft_contract(ticked: list[Asset]) -> Action:
         return replace(actions["draft"], form=partial(actions["draft"].form, ticked=ticked))
 
-    return serve_section(
+    return serve_books_section(
         request,
         books,
         "assets",
@@ -155,9 +164,9 @@ def list_assets(request: Request, number: str) -> HttpResponse:
             Column(_("资产名称"), lambda row: Cell(row.name, f"?do=asset&asset={row.uuid}", row.code), sort="name"),
             Column(_("资产编号"), "code", shown=False),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
-            Column(_("使用情况"), _use_cell, sort="state"),
+            Column(_("使用情况"), _build_asset_use_cell, sort="state"),
             Column(_("面积（平方米）"), lambda row: Decimal(row.area) / 100 or None, sort="area", numeric=True),
-            Column(_("账面价值"), lambda row: staff.money_cell(row.fen), sort="fen", numeric=True),
+            Column(_("账面价值"), lambda row: staff.build_money_cell(row.fen), sort="fen", numeric=True),
             Column(_("坐落"), "where"),
             Column(_("保管人"), "keeper"),
         ],
@@ -165,7 +174,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
         filters=[
             SearchFilter(_("名称、编号或坐落"), ["name", "code", "where"], storable=True),
             ChoiceFilter("kind", _("类别"), Asset.Kind.choices),
-            _any_of(
+            _build_any_of_filter(
                 "use",
                 _("使用情况"),
                 {
@@ -185,96 +194,96 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     )
 
 
-def _line_cell(row: Any) -> Cell:
+def _build_money_line_cell(row: Any) -> Cell:
     word = _("冲销") if row.counters_id else _("已冲销") if row.cancelled else ""
     href = "" if row.thread.kind == "books" else reverse(f"collective:{row.thread.kind}", args=[row.thread.number])
     return Cell(row.what or KINDS[row.kind].title, href, tags=((word, ""),) if word else ())
 
 
-def _receipt_cell(row: Money) -> Cell:
+def _build_receipt_cell(row: Money) -> Cell:
     return Cell(_("查看"), reverse("photo", args=[row.receipt.uuid])) if row.receipt else Cell()
 
 
-@declare_page_access(verb=VERB, post=True)
-def list_money(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_transactions(request: Request, number: str) -> HttpResponse:
     """List every money line of a group's account, newest first."""
-    books = staff.get_kept_books(request, number)
-    rows = queries.lines(books).annotate(cancelled=Exists(Money.objects.filter(counters=OuterRef("pk"))))
+    books = staff.get_managed_books_or_404(request, number)
+    rows = queries.list_money_lines(books).annotate(cancelled=Exists(Money.objects.filter(counters=OuterRef("pk"))))
     ways: dict[str, tuple[Text, Q]] = {"in": (_("收入"), Q(incoming=True)), "out": (_("支出"), Q(incoming=False))}
-    return serve_section(
+    return serve_books_section(
         request,
         books,
         "money",
         ("counter", "money"),
         rows=rows.select_related("thread", "receipt").order_by("-day", "-pk"),
         columns=[
-            Column(_("摘要"), _line_cell),
+            Column(_("摘要"), _build_money_line_cell),
             Column(_("日期"), "day", sort="day"),
             Column(_("类别"), lambda row: KINDS[row.kind].title, sort="kind"),
-            Column(_("收入"), lambda row: staff.money_cell(row.fen if row.incoming else 0), numeric=True),
-            Column(_("支出"), lambda row: staff.money_cell(0 if row.incoming else row.fen), numeric=True),
-            Column(_("票据"), _receipt_cell, exported=False),
+            Column(_("收入"), lambda row: staff.build_money_cell(row.fen if row.incoming else 0), numeric=True),
+            Column(_("支出"), lambda row: staff.build_money_cell(0 if row.incoming else row.fen), numeric=True),
+            Column(_("票据"), _build_receipt_cell, exported=False),
         ],
         views=[ALL, *(ListTab(word, f"?way={name}") for name, (word, _condition) in ways.items())],
         filters=[
             SearchFilter(_("摘要"), ["what"]),
-            _any_of("way", _("收支"), ways),
+            _build_any_of_filter("way", _("收支"), ways),
             ChoiceFilter("kind", _("类别"), [(code, kind.title) for code, kind in KINDS.items()]),
             DateFilter(_("日期"), "day"),
         ],
     )
 
 
-def _posted_cell(row: Statement) -> Cell:
+def _build_posting_state_cell(row: Statement) -> Cell:
     return Cell(_("已张贴"), style=staff.DONE) if row.posted_on else Cell(_("待张贴"), style=staff.WAITING)
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_statements(request: Request, number: str) -> HttpResponse:
     """List the account statements and member lists that were created for public posting."""
-    books = staff.get_kept_books(request, number)
+    books = staff.get_managed_books_or_404(request, number)
     rows = gate.filter_visible(books.statements.select_related("thread").defer("content"), request.viewer, "list")
     states: dict[str, tuple[Text, Q]] = {
         "made": (_("待张贴"), Q(posted_on=None)),
         "posted": (_("已张贴"), Q(posted_on__isnull=False)),
     }
-    return serve_section(
+    return serve_books_section(
         request,
         books,
         "statements",
         ("months", "account"),
         rows=rows.order_by("-pk"),
         columns=[
-            Column(_("公示"), lambda row: Cell(row.get_kind_display(), staff.page_of(row), row.thread.number)),
-            Column(_("状态"), _posted_cell),
-            Column(_("公布期间"), lambda row: wording.span(row.first, row.last), sort="last"),
+            Column(_("公示"), lambda row: Cell(row.get_kind_display(), staff.get_staff_url(row), row.thread.number)),
+            Column(_("状态"), _build_posting_state_cell),
+            Column(_("公布期间"), lambda row: wording.format_date_range(row.first, row.last), sort="last"),
             Column(_("张贴日期"), "posted_on", sort="posted_on"),
             Column(_("异议截止"), "objections_on", sort="objections_on"),
         ],
         views=[ALL, ListTab(_("待张贴"), "?state=made")],
         filters=[
             ChoiceFilter("kind", _("类别"), Statement.Kind.choices),
-            _any_of("state", _("状态"), states),
+            _build_any_of_filter("state", _("状态"), states),
             DateFilter(_("张贴日期"), "posted_on"),
         ],
     )
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_payouts(request: Request, number: str) -> HttpResponse:
     """List a collective's payout plans."""
-    books = staff.get_kept_books(request, number)
-    return serve_section(
+    books = staff.get_managed_books_or_404(request, number)
+    return serve_books_section(
         request,
         books,
         "payouts",
         ("plan",),
         rows=gate.filter_visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
         columns=[
-            Column(_("分配方案"), lambda row: Cell(row.title, staff.page_of(row), row.thread.number)),
-            Column(_("状态"), staff.payout_state_cell, sort="state"),
-            Column(_("可分配的收益"), lambda row: staff.money_cell(row.fen), sort="fen", numeric=True),
-            Column(_("分给成员"), lambda row: staff.money_cell(row.payable), numeric=True),
+            Column(_("分配方案"), lambda row: Cell(row.title, staff.get_staff_url(row), row.thread.number)),
+            Column(_("状态"), staff.build_payout_state_cell, sort="state"),
+            Column(_("可分配的收益"), lambda row: staff.build_money_cell(row.fen), sort="fen", numeric=True),
+            Column(_("分给成员"), lambda row: staff.build_money_cell(row.payable), numeric=True),
             Column(_("成员人数"), lambda row: row.members or None, numeric=True),
             Column(_("发放日期"), "pay_on", sort="pay_on"),
         ],

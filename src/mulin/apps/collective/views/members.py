@@ -19,10 +19,10 @@ from django.utils.translation import gettext_noop
 from mulin.apps.collective import forms, households, member_forms, queries, wording
 from mulin.apps.collective.actions import members, statements
 from mulin.apps.collective.models import Books, Stake
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.views import staff
-from mulin.apps.collective.views.lists import ALL, serve_section
+from mulin.apps.collective.views.lists import ALL, serve_books_section
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.exports import Disclosure, iter_column_uuids
@@ -46,7 +46,7 @@ from mulin.core.workbench import (
 GONE = _("已迁出或去世")
 
 
-def _admit(books: Books, form: member_forms.MemberForm, **acting: Any) -> None:
+def _submit_member_form(books: Books, form: member_forms.MemberForm, **acting: Any) -> None:
     said = form.cleaned_data
     outside = said["outside"] or said["kind"] == Stake.Kind.COLLECTIVE or members.OUTSIDE.search(said["who"])
     person = None if outside else person_lookup.resolve_person_field(form, "who", acting["by"])
@@ -59,52 +59,54 @@ def _admit(books: Books, form: member_forms.MemberForm, **acting: Any) -> None:
         account=said["account"] or "",
         **facts,
     )
-    members.admit(books=books, rows=[row], key=said["key"], **acting)
+    members.admit_members(books=books, rows=[row], key=said["key"], **acting)
 
 
-def _set_account(stake: Stake, *, account: str | None, **acting: Any) -> None:
-    members.set_account(stake=stake, account=account or "", **acting)
+def _submit_bank_account_form(stake: Stake, *, account: str | None, **acting: Any) -> None:
+    members.set_bank_account(stake=stake, account=account or "", **acting)
 
 
-def _needs_checking(row: Stake) -> bool:
+def _is_held_by_departed_resident(row: Stake) -> bool:
     return bool(row.person and row.person.left_on and not row.ends_on and not row.kind)
 
 
-def _describe_end(row: Stake) -> str:
-    return " · ".join(filter(None, (str(law.ENDS.get(row.ended, "")), row.ended_why)))
+def _describe_membership_end(row: Stake) -> str:
+    return " · ".join(filter(None, (str(law.LAWFUL_END_REASONS.get(row.ended, "")), row.ended_why)))
 
 
-def _list_history(stakes: QuerySet[Stake]) -> list[TimelineItem]:
+def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
     items = []
     for row in stakes.select_related("books").order_by("-starts_on", "-pk"):
         if row.ends_on and row.ended != law.CHANGED:
-            items.append(TimelineItem(row.ends_on, _("终止成员身份"), text=_describe_end(row), icon="log-out"))
+            items.append(
+                TimelineItem(row.ends_on, _("终止成员身份"), text=_describe_membership_end(row), icon="log-out")
+            )
         why = " · ".join(filter(None, [row.why, str(_("建账时已是成员")) if row.predates_books else ""]))
-        items.append(TimelineItem(row.starts_on, wording.shares(row.shares), text=why, icon="users-round"))
+        items.append(TimelineItem(row.starts_on, wording.format_shares(row.shares), text=why, icon="users-round"))
     return items
 
 
-def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
-    build, holds = partial(staff.build_action, request), stake.ends_on is None
-    parent = staff.link_section(books, "members")
+def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
+    build, holds = partial(staff.build_form_action, request), stake.ends_on is None
+    parent = staff.build_section_link(books, "members")
 
-    def strike(_form: forms.Press) -> str:
-        members.strike(stake=stake, by=request.viewer, now=timezone.now())
+    def strike(_form: forms.EmptyForm) -> str:
+        members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
         return parent.href
 
     actions = {
         "change": build(
             _("变更份额"),
             member_forms.SharesForm,
-            partial(members.change, stake=stake),
+            partial(members.change_member_shares, stake=stake),
             offered=holds,
             note=_("从明天起生效，本人会收到通知。"),
             icon="pencil-line",
         ),
         "account": build(
             _("变更银行账号"),
-            member_forms.AccountForm,
-            partial(_set_account, stake),
+            member_forms.BankAccountForm,
+            partial(_submit_bank_account_form, stake),
             offered=not stake.kind,
             note=_("有户号的，全户的分红从此由这一位领，全户都会收到通知。空着保存，即删除账号。"),
             icon="piggy-bank",
@@ -112,7 +114,7 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
         "household": build(
             _("变更户号"),
             partial(member_forms.HouseholdForm, initial={"household": stake.household}),
-            lambda household, **acting: members.set_household(
+            lambda household, **acting: members.set_member_household(
                 stake=stake, household=collapse_whitespace(household), **acting
             ),
             offered=stake.kind != Stake.Kind.COLLECTIVE,
@@ -121,16 +123,16 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
         ),
         "kept": build(
             _("去世，份额留在户内"),
-            member_forms.KeptForm,
-            partial(members.keep_in_household, stake=stake),
+            member_forms.KeepStakeInHouseholdForm,
+            partial(members.keep_stake_in_household, stake=stake),
             offered=holds and not stake.kind,
             note=_("这一户照旧分红，这份份额不再有表决权。章程规定去世收回份额的，请用“终止成员身份”。"),
             icon="users-round",
         ),
         "end": build(
             _("终止成员身份"),
-            member_forms.LeaveForm,
-            partial(members.end, stake=stake),
+            member_forms.EndMembershipForm,
+            partial(members.end_membership, stake=stake),
             offered=holds,
             note=_("只能因法律或章程规定的原因终止。除去世外，本人会收到通知。"),
             icon="log-out",
@@ -138,7 +140,7 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
         "strike": Action(
             _("删除误登记"),
             strike,
-            forms.Press,
+            forms.EmptyForm,
             note=_("已公示、分配过收益或变更过份额的不能删除。本人会收到通知。"),
             icon="trash-2",
         ),
@@ -148,9 +150,14 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
         if stake.person
         else rows.filter(person=None, name=stake.name, household=stake.household)
     )
-    context = {"books": books, "stake": stake, "shares": wording.shares(stake.shares), "gone": _needs_checking(stake)}
+    context = {
+        "books": books,
+        "stake": stake,
+        "shares": wording.format_shares(stake.shares),
+        "gone": _is_held_by_departed_resident(stake),
+    }
     family = rows.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
-    context |= {"family": family, "payee": households.find_payees(books).get(stake.household)}
+    context |= {"family": family, "payee": households.get_household_payees(books).get(stake.household)}
     record = Record(
         title=stake.name,
         url=f"{parent.href}?stake={stake.uuid}",
@@ -158,24 +165,26 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
         template="collective/stake.html",
         facts="collective/stake_facts.html",
         dated=stake,
-        context=lambda: context | {"history": _list_history(hers)},
+        context=lambda: context | {"history": _build_stake_timeline(hers)},
     )
     return serve_record(request, record, actions, next_step="end" if context["gone"] else "change")
 
 
-@declare_page_access(verb=VERB, post=True)
-def roll(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_collective_members(request: Request, number: str) -> HttpResponse:
     """List a collective's members with their stakes; `?stake=` opens one stake."""
-    books, today = staff.get_kept_books(request, number), timezone.localdate()
+    books, today = staff.get_managed_books_or_404(request, number), timezone.localdate()
     rows = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
     stake = None
     with suppress(ValueError):
         stake = rows.filter(uuid=UUID(request.GET.get("stake", ""))).first()
     if stake:
-        return _serve_stake(request, books, stake, rows)
-    whole = queries.on(rows, today).aggregate(members=Count("pk", filter=Q(kind="")), shares=Sum("shares", default=0))
-    total = {"members": whole["members"], "shares": wording.shares(int(whole["shares"]))}
-    payees = households.find_payees(books)
+        return _serve_stake_page(request, books, stake, rows)
+    whole = queries.filter_stakes_held_on(rows, today).aggregate(
+        members=Count("pk", filter=Q(kind="")), shares=Sum("shares", default=0)
+    )
+    total = {"members": whole["members"], "shares": wording.format_shares(int(whole["shares"]))}
+    payees = households.get_household_payees(books)
     paid_with = Exists(
         books.stakes.filter(household=OuterRef("household"), ends_on=None, kind="")
         .exclude(account="")
@@ -189,19 +198,19 @@ def roll(request: Request, number: str) -> HttpResponse:
         "ended": (_("已终止或已变更"), Q(ends_on__lt=today)),
     }
     actions = {
-        "list": staff.build_action(
+        "list": staff.build_form_action(
             request,
             _("公示成员名单"),
-            forms.Press,
-            partial(statements.of_members, books=books),
+            forms.EmptyForm,
+            partial(statements.create_member_statement, books=books),
             note=_("按今天的成员生成名单。姓名只印在纸上张贴，不上网。"),
             icon="megaphone",
         ),
-        "admit": staff.build_action(
+        "admit": staff.build_form_action(
             request,
             _("登记成员"),
             member_forms.MemberForm,
-            partial(_admit, books),
+            partial(_submit_member_form, books),
             takes_form=True,
             note=_("不必住在本村，股数可以是零。份额只有本人和工作人员能看。"),
             icon="plus",
@@ -210,7 +219,7 @@ def roll(request: Request, number: str) -> HttpResponse:
 
     def name_cell(row: Stake) -> Cell:
         tags = (
-            (_needs_checking(row), GONE, "warm"),
+            (_is_held_by_departed_resident(row), GONE, "warm"),
             (row.kind == Stake.Kind.KEPT, _("已故"), ""),
             (payees.get(row.household) == row, _("领款人"), ""),
         )
@@ -219,7 +228,7 @@ def roll(request: Request, number: str) -> HttpResponse:
     def name_members(found: QuerySet[Stake]) -> Disclosure:
         return Disclosure(iter_column_uuids(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
 
-    return serve_section(
+    return serve_books_section(
         request,
         books,
         "members",
@@ -230,7 +239,7 @@ def roll(request: Request, number: str) -> HttpResponse:
             Column(_("门牌"), "person__place__title", sort="person__place_path"),
             Column(
                 _("份额"),
-                lambda row: Cell(wording.shares(row.shares), value=Decimal(row.shares) / 100),
+                lambda row: Cell(wording.format_shares(row.shares), value=Decimal(row.shares) / 100),
                 sort="shares",
                 numeric=True,
             ),
@@ -239,7 +248,9 @@ def roll(request: Request, number: str) -> HttpResponse:
                 lambda row: _("建账时已是成员") if row.starts_on == books.opened_on else row.starts_on,
                 sort="starts_on",
             ),
-            Column(_("终止日期"), lambda row: Cell(row.ends_on or "", note=_describe_end(row)), sort="ends_on"),
+            Column(
+                _("终止日期"), lambda row: Cell(row.ends_on or "", note=_describe_membership_end(row)), sort="ends_on"
+            ),
             Column(_("依据"), "why"),
             Column(_("户号"), "household", sort="household"),
             Column(_("账号尾号"), lambda row: row.account[-4:], exported=False),

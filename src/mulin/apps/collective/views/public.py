@@ -21,10 +21,10 @@ from django.utils.translation import gettext_noop
 from mulin.apps.collective import board, forms, paper, queries, wording
 from mulin.apps.collective.actions import statements
 from mulin.apps.collective.models import KINDS, Books, LocalRule, Stake, Statement
-from mulin.apps.collective.policies import VERB
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.views import staff
-from mulin.apps.collective.views.books_list import list_books
+from mulin.apps.collective.views.books_list import build_books_listing
 from mulin.core import gate
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.gate import Viewer
@@ -41,12 +41,12 @@ SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of m
 
 
 @declare_page_access(everybody=True, post=True)
-def overview(request: Request) -> HttpResponse:
+def list_open_books(request: Request) -> HttpResponse:
     """List the groups that keep public books, with the rules. Bookkeepers get the staff list instead."""
     by, rule = request.viewer, LocalRule.get_in_force(timezone.localdate())
-    context = {"rule": rule, "provisions": (*law.BOTH, *law.VILLAGE, *law.ESTATE)}
-    if by.can_somewhere(VERB) or by.can_somewhere("rules.set"):
-        return serve_list(request, list_books(request, rule), "collective/books_list.html", context)
+    context = {"rule": rule, "provisions": (*law.COMMON_PROVISIONS, *law.VILLAGE, *law.ESTATE)}
+    if by.can_somewhere(KEEPER_PERMISSION) or by.can_somewhere("rules.set"):
+        return serve_list(request, build_books_listing(request, rule), "collective/books_list.html", context)
     if request.method == "POST":
         raise Http404
     rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").order_by("place_path", "pk")
@@ -54,40 +54,40 @@ def overview(request: Request) -> HttpResponse:
     return render(request, "collective/overview.html", {**context, "rows": shown})
 
 
-def _told(plain: dict[str, Any]) -> dict[str, Any]:
-    heads, assets = wording.assets(plain)
+def _build_board_context(plain: dict[str, Any]) -> dict[str, Any]:
+    heads, assets = wording.build_asset_table(plain)
     return {
         "board": plain,
-        "span": wording.span(plain["first"], plain["last"]),
-        "leases": [wording.lease(one) for one in plain["leases"]],
+        "span": wording.format_date_range(plain["first"], plain["last"]),
+        "leases": [wording.build_lease_description(one) for one in plain["leases"]],
         "heads": heads,
         "assets": assets,
-        "sums": wording.sums(plain),
-        "payouts": wording.payouts(plain),
+        "sums": wording.list_account_totals(plain),
+        "payouts": wording.describe_recent_payouts(plain),
     }
 
 
-def _with_her_shares(by: Viewer, today: date) -> QuerySet[Books]:
+def _annotate_viewer_shares(by: Viewer, today: date) -> QuerySet[Books]:
     rows = Books.objects.select_related("thread", "group")
     if not by.person:
         return rows
     hers = gate.filter_visible(Stake.objects.filter(books=OuterRef("pk"), person__uuid=by.person), by, "read")
-    return rows.annotate(her_shares=Subquery(queries.on(hers, today).values("shares")[:1]))
+    return rows.annotate(her_shares=Subquery(queries.filter_stakes_held_on(hers, today).values("shares")[:1]))
 
 
 @declare_page_access(everybody=True)
-def village(request: Request, number: str) -> HttpResponse:
+def show_public_board(request: Request, number: str) -> HttpResponse:
     """Show a group's assets, leases and accounts for this year or an earlier one."""
     by, today = request.viewer, timezone.localdate()
     books = gate.get_visible_or_404(
-        annotate_register_head(_with_her_shares(by, today)), by, "read", thread__number=number
+        annotate_register_head(_annotate_viewer_shares(by, today)), by, "read", thread__number=number
     )
     years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
     year = next((one for one in years if str(one) == request.GET.get("year")), today.year)
 
     def draw() -> SafeString:
         first, last = date(year, 1, 1), min(date(year, 12, 31), today)
-        of_year = queries.lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
+        of_year = queries.list_money_lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
         lines = of_year.select_related("receipt").only(*SHOWN, "receipt__uuid")
         shown = Paginator(list(lines), ROWS).get_page(request.GET.get("page"))
         cancelled = {row.counters_id for row in lines}  # a counter-line bears the day of its line
@@ -95,7 +95,7 @@ def village(request: Request, number: str) -> HttpResponse:
         context = {
             "request": request,  # for the pager's links
             "books": books,
-            **_told(board.whole(books, first, last, today)),
+            **_build_board_context(board.build_board_content(books, first, last, today)),
             "years": [one for one in years if one != year],
             "page": shown,
             "table": {"rows": [(row, KINDS[row.kind].title, row.pk in cancelled) for row in shown]},
@@ -107,40 +107,43 @@ def village(request: Request, number: str) -> HttpResponse:
         whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", draw)
     # The cached board is shared by all readers, so the viewer's own shares are added outside it.
     shares = getattr(books, "her_shares", None)
-    stake = None if shares is None else wording.shares(shares)
+    stake = None if shares is None else wording.format_shares(shares)
     context = {"books": books, "whole": whole, "stake": stake, "keeps": gate.has_permission(by, "keep", books)}
     return render(request, "collective/board.html", context)
 
 
-def _statement(request: Request, number: str) -> Statement:
+def _get_statement_or_404(request: Request, number: str) -> Statement:
     rows = Statement.objects.select_related("thread", "books__thread", "books__group__place", "photo")
     return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True, post=True)
-def statement(request: Request, number: str) -> HttpResponse:
+def show_statement(request: Request, number: str) -> HttpResponse:
     """Show a frozen statement with its hash and any later corrections."""
-    row = _statement(request, number)
+    row = _get_statement_or_404(request, number)
     plain, keeps = json.loads(row.content), gate.has_permission(request.viewer, "keep", row)
     context: dict[str, Any] = {"statement": row, "books": row.books}
     if row.kind == Statement.Kind.ACCOUNT:
-        later = list(queries.corrections(row))
-        context |= _told(plain) | {
-            "table": money.build_money_table(queries.stated(row), KINDS),
+        later = list(queries.list_statement_corrections(row))
+        context |= _build_board_context(plain) | {
+            "table": money.build_money_table(queries.list_statement_lines(row), KINDS),
             "later": money.build_money_table(later, KINDS),
             "corrected": plain["closing"] + money.compute_money_totals(later).left,
         }
     else:
-        context |= {"members": plain.get("members", len(plain["stakes"])), "shares": wording.shares(plain["shares"])}
+        context |= {
+            "members": plain.get("members", len(plain["stakes"])),
+            "shares": wording.format_shares(plain["shares"]),
+        }
     if not keeps:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/statement.html", context)
-    post = staff.build_action(
+    post = staff.build_form_action(
         request,
         _("登记张贴"),
-        forms.PostForm,
-        partial(statements.post, statement=row),
+        forms.StatementPostingForm,
+        partial(statements.record_statement_posting, statement=row),
         offered=row.posted_on is None,
         note=_("异议期从张贴那天算起。账目的照片公开，成员名单的照片只有工作人员能看。"),
         icon="camera",
@@ -149,24 +152,26 @@ def statement(request: Request, number: str) -> HttpResponse:
         title=row.get_kind_display(),
         number=number,
         url=request.path,
-        parent=staff.link_section(row.books, "statements"),
+        parent=staff.build_section_link(row.books, "statements"),
         template="collective/statement_record.html",
         facts="collective/statement_facts.html",
         dated=row,
-        context=lambda: context | {"history": staff.list_history(row.thread)},
+        context=lambda: context | {"history": staff.build_books_timeline(row.thread)},
     )
     return serve_record(request, record, {"post": post}, next_step="post")
 
 
 @declare_page_access(everybody=True)
-def wall(request: Request, number: str) -> HttpResponse:
+def download_statement_pdf(request: Request, number: str) -> HttpResponse:
     """Return a statement as a PDF for posting. Only the bookkeeper gets member lists, which stay off the web."""
-    row = _statement(request, number)
+    row = _get_statement_or_404(request, number)
     link = request.build_absolute_uri(reverse("collective:statement", args=[number]))
     discloses = NOBODY
     if row.kind == Statement.Kind.MEMBERS:
         gate.require_permission(request.viewer, "keep", row)
-        people = (one.person.uuid for one in paper.listed_stakes(row) if one.person)
+        people = (one.person.uuid for one in paper.list_statement_stakes(row) if one.person)
         discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
-    made = (paper.members if row.kind == Statement.Kind.MEMBERS else paper.account)(row, timezone.localdate(), link)
+    made = (paper.build_member_list_notice if row.kind == Statement.Kind.MEMBERS else paper.build_account_notice)(
+        row, timezone.localdate(), link
+    )
     return render_pdf_response("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

@@ -91,7 +91,7 @@ ENTRIES = {
 }
 
 
-def get_kept_books(request: Request, number: str) -> Books:
+def get_managed_books_or_404(request: Request, number: str) -> Books:
     """Return the books with this number, or raise 404 unless the viewer is their bookkeeper."""
     books = gate.get_visible_or_404(
         Books.objects.select_related("thread", "group"), request.viewer, "read", thread__number=number
@@ -100,12 +100,12 @@ def get_kept_books(request: Request, number: str) -> Books:
     return books
 
 
-def page_of(row: Any) -> str:
+def get_staff_url(row: Any) -> str:
     """Return the URL of the staff page of books, a contract, a payout, a statement or a meeting."""
     return reverse(PAGES[type(row)], args=[row.thread.number])
 
 
-def build_action(
+def build_form_action(
     request: Request,
     label: Text,
     form: Callable[..., BaseForm],
@@ -119,20 +119,20 @@ def build_action(
     def run(sent: BaseForm) -> str:
         acting = {"by": request.viewer, "now": timezone.now()}
         made = change(sent, **acting) if takes_form else change(**sent.cleaned_data, **acting)
-        return page_of(made) if made else ""
+        return get_staff_url(made) if made else ""
 
     return Action(label, run, form, **options)
 
 
-def build_proposal(request: Request, row: motions.Draft | None, intro: str = "") -> dict[str, Action]:
+def build_propose_action(request: Request, row: motions.Draft | None, intro: str = "") -> dict[str, Action]:
     """Return the action that puts a draft before a meeting, if the viewer may call meetings."""
     if row is None or not request.viewer.can("meeting.call", row.books.place_path):
         return {}
-    action = build_action(
+    action = build_form_action(
         request,
         _("提交会议表决"),
-        lambda *sent: forms.ProposeForm(*sent, codes=motions.list_procedures(row)),
-        lambda **data: deciding.propose(row=row, **data),
+        lambda *sent: forms.ProposeForm(*sent, codes=motions.list_deciding_procedures(row)),
+        lambda **data: deciding.propose_to_meeting(row=row, **data),
         offered=row.state == "draft" and not row.in_force_on,
         note=_("列入下一次会议的议题；还没有会议的，会新建一个。"),
         icon="vote",
@@ -141,28 +141,28 @@ def build_proposal(request: Request, row: motions.Draft | None, intro: str = "")
     return {"propose": action}
 
 
-def link_section(books: Books, name: str) -> Link:
+def build_section_link(books: Books, name: str) -> Link:
     """Return the link to one tab of a group's books."""
     return Link(SECTIONS[name], reverse(f"collective:{name}", args=[books.thread.number]))
 
 
-def list_sections(books: Books, current: str) -> list[tuple[Text, str, bool]]:
+def list_books_tabs(books: Books, current: str) -> list[tuple[Text, str, bool]]:
     """Return the tabs of a group's books. An estate has no members or payouts tab."""
     names = [name for name in SECTIONS if books.has_members or name not in {"members", "payouts"}]
-    return [(SECTIONS[name], link_section(books, name).href, name == current) for name in names]
+    return [(SECTIONS[name], build_section_link(books, name).href, name == current) for name in names]
 
 
-def list_history(thread: Thread, limit: int | None = None) -> list[TimelineItem]:
+def build_books_timeline(thread: Thread, limit: int | None = None) -> list[TimelineItem]:
     """Return the timeline of books, a contract, a payout or a statement."""
-    return build_register_timeline(thread, ENTRIES, describe=entry_text.describe, limit=limit)
+    return build_register_timeline(thread, ENTRIES, describe=entry_text.describe_collective_entry, limit=limit)
 
 
-def money_cell(fen: int, style: str = "") -> Cell:
+def build_money_cell(fen: int, style: str = "") -> Cell:
     """Return a table cell for an amount that exports as a number; zero gives an empty cell."""
-    return Cell(wording.yuan(fen), style=style, value=Decimal(fen) / 100) if fen else Cell()
+    return Cell(wording.format_yuan(fen), style=style, value=Decimal(fen) / 100) if fen else Cell()
 
 
-def contract_state_cell(row: Contract) -> Cell:
+def build_contract_state_cell(row: Contract) -> Cell:
     """Return a table cell with a contract's state as of today."""
     name = row.state
     if row.state == Contract.State.SIGNED:
@@ -173,6 +173,6 @@ def contract_state_cell(row: Contract) -> Cell:
     return Cell(word, style=style)
 
 
-def payout_state_cell(row: Payout) -> Cell:
+def build_payout_state_cell(row: Payout) -> Cell:
     word, style = PAYOUT_STATES[row.state]
     return Cell(word, style=style)

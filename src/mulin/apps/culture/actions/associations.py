@@ -41,11 +41,11 @@ from mulin.core.refusals import Changed, Refusal, require
 
 THREAD, RUN, FILE, KEEP = "association", "activity.run", "association.file", "keep"
 LEADER = "负责人"
-TOLD = ("kind", "field", "purpose", "meets", "open_to")
+PROFILE_FIELDS = ("kind", "field", "purpose", "meets", "open_to")
 
 
 @dataclass(frozen=True)
-class About:
+class AssociationProfile:
     """The details shown on an association's public page."""
 
     name: str
@@ -57,39 +57,39 @@ class About:
     phone: str = ""
 
 
-def take(number: str, by: Viewer, verb: str = KEEP) -> Association:
+def lock_association(number: str, by: Viewer, verb: str = KEEP) -> Association:
     """Lock and return an association, or raise 404 if the actor lacks the permission."""
     row = lock_row_or_404(Association, "thread", "group", thread__number=number)
     gate.require_permission(by, verb, row)
     return row
 
 
-def _open(row: Association) -> None:
+def _require_not_closed(row: Association) -> None:
     require(row.state != filing.CLOSED, _("%(name)s已经解散了。") % {"name": row})
 
 
-def _move(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
-    row.state = filing.fold([*(line.verb for line in writer.list_thread_entries(row.thread)), verb])
+def _apply_association_transition(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
+    row.state = filing.fold_association_state([*(line.verb for line in writer.list_thread_entries(row.thread)), verb])
     writer.add_entry(row.thread, verb, facts)
     row.save()
     writer.update_thread(row.thread, state=row.state)
 
 
-def _namesake(name: str, path: str) -> Group | None:
+def _find_unfiled_namesake(name: str, path: str) -> Group | None:
     """Return an unfiled association or team of this name at the place; refuse any other group so named."""
     same = Group.objects.filter(
         name_key=build_name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None
     ).first()
     if same is not None:
         require(same.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, filing.EXCLUDED)
-        if known := queries.rows().filter(group=same).first():
+        if known := queries.get_association_queryset().filter(group=same).first():
             raise Refusal(_("这里已经有“%(name)s”了：%(number)s。") % {"name": known, "number": known.number})
     return same
 
 
-def found(
+def found_association(
     *,
-    about: About,
+    about: AssociationProfile,
     place: Place,
     leader: Person,
     by: Viewer,
@@ -100,12 +100,12 @@ def found(
 ) -> Association:
     """Create an association as an idea, with a number and a public page at once so that others can join."""
     require_permission_at(by, RUN, place.path)
-    filing.need_neighbours(founders, about.name)
+    filing.require_resident_founders(founders, about.name)
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return queries.rows().get(thread__number=earlier)
+            return queries.get_association_queryset().get(thread__number=earlier)
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
-        group = _namesake(about.name, place.path)
+        group = _find_unfiled_namesake(about.name, place.path)
         thread = writer.open_thread(
             kind=THREAD, place_code=place.code, place_path=place.path, state=filing.IDEA, year=to_local_date(now).year,
             title=collapse_whitespace(about.name), public=True,
@@ -121,46 +121,50 @@ def found(
             group.phone = collapse_whitespace(about.phone)
             group.save(update_fields=["phone"])
         row = Association.objects.create(
-            thread=thread, group=group, **{n: collapse_whitespace(getattr(about, n)) for n in TOLD}
+            thread=thread, group=group, **{n: collapse_whitespace(getattr(about, n)) for n in PROFILE_FIELDS}
         )
         writer.add_entry(thread, "association_begun", {"kind": row.kind, "field": row.field})
-        _lead(row, leader, now, new=new)
-        _admit(row, [leader, *members], now, new=new)
+        _appoint_leader(row, leader, now, new=new)
+        _create_memberships(row, [leader, *members], now, new=new)
         idempotency.store_form_token_result(key, thread.number)
     return row
 
 
-def version(row: Association) -> str:
+def compute_association_version(row: Association) -> str:
     """Return a fingerprint of an association's editable fields, to detect concurrent edits."""
-    return compute_row_fingerprint(row, *TOLD) + groups.compute_group_version(row.group)
+    return compute_row_fingerprint(row, *PROFILE_FIELDS) + groups.compute_group_version(row.group)
 
 
-def describe(*, number: str, about: About, by: Viewer, now: datetime, based_on: str = "") -> None:
+def update_association(
+    *, number: str, about: AssociationProfile, by: Viewer, now: datetime, based_on: str = ""
+) -> None:
     """Update an association's profile and telephone.
 
     Once it is filed, only the sub-district may change its name, kind and field.
     """
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by)
-        _open(row)
-        if based_on and based_on != version(row):
+        row = lock_association(number, by)
+        _require_not_closed(row)
+        if based_on and based_on != compute_association_version(row):
             raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
         group, name = row.group, collapse_whitespace(about.name)
         if (name, about.kind, about.field) != (group.name, row.kind, row.field):
             allowed = row.state == filing.IDEA or by.can(FILE, group.place_path)
             require(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
             if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
-                filing.need_neighbours(filing.NEIGHBOURS, name)
-                require(not _namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
+                filing.require_resident_founders(filing.NEIGHBOURS, name)
+                require(not _find_unfiled_namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
             writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
             writer.update_thread(row.thread, title=name)
         groups.update_group(
             group=group, name=name, name_en=group.name_en, phone=about.phone, hours=group.hours, by=SYSTEM, now=now
         )
-        Association.objects.filter(pk=row.pk).update(**{n: collapse_whitespace(getattr(about, n)) for n in TOLD})
+        Association.objects.filter(pk=row.pk).update(
+            **{n: collapse_whitespace(getattr(about, n)) for n in PROFILE_FIELDS}
+        )
 
 
-def _lead(row: Association, person: Person, now: datetime, *, new: bool = False) -> None:
+def _appoint_leader(row: Association, person: Person, now: datetime, *, new: bool = False) -> None:
     today = to_local_date(now)
     require(not may_be_under_14(person.birth_year, today, person.birth_date), _("孩子不能当负责人。"))
     held = [] if new else list(list_office_holders(row.group, today).filter(title=LEADER).exclude(ends_on=today))
@@ -172,41 +176,41 @@ def _lead(row: Association, person: Person, now: datetime, *, new: bool = False)
     groups.appoint_to_office(group=row.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
 
 
-def hand_over(*, number: str, leader: Person, by: Viewer, now: datetime) -> None:
+def change_association_leader(*, number: str, leader: Person, by: Viewer, now: datetime) -> None:
     """Appoint a new leader of an association; the former leader stays a member."""
     with transaction.atomic():
-        row = take(number, by, RUN)
-        _open(row)
-        _lead(row, leader, now)
-        _admit(row, [leader], now)
+        row = lock_association(number, by, RUN)
+        _require_not_closed(row)
+        _appoint_leader(row, leader, now)
+        _create_memberships(row, [leader], now)
 
 
-def _admit(row: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
-    there = set() if new else set(queries.members(row).values_list("person", flat=True))
+def _create_memberships(row: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
+    there = set() if new else set(queries.list_current_memberships(row).values_list("person", flat=True))
     fresh = [one for one in dict.fromkeys(people) if one.pk not in there]
     alike = {"group_id": row.group_id, "starts_on": to_local_date(now)}
     Membership.objects.bulk_create(Membership(person_id=one.pk, **alike) for one in fresh)
     return len(fresh)
 
 
-def admit(*, number: str, people: Sequence[Person], by: Viewer, now: datetime) -> int:
+def add_association_members(*, number: str, people: Sequence[Person], by: Viewer, now: datetime) -> int:
     """Add people to an association and return how many were not members before."""
     with transaction.atomic():
-        row = take(number, by, RUN)
-        _open(row)
-        return _admit(row, people, now)
+        row = lock_association(number, by, RUN)
+        _require_not_closed(row)
+        return _create_memberships(row, people, now)
 
 
-def release(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
+def remove_association_member(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
-        row, today = take(number, by), to_local_date(now)
+        row, today = lock_association(number, by), to_local_date(now)
         leads = list_office_holders(row.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
         require(not leads.exists(), _("%(name)s是负责人，请先换一位。") % {"name": person.name})
         groups.end_group_membership(group=row.group, person=person, by=SYSTEM, now=now)
 
 
-def _tell(row: Association, text: str, by: Viewer, now: datetime) -> None:
+def _notify_officers(row: Association, text: str, by: Viewer, now: datetime) -> None:
     held = list_office_holders(row.group, to_local_date(now)).select_related("person")
     people = dict.fromkeys(office.person for office in held if office.person)
     personal.queue_personal_notes(
@@ -214,32 +218,34 @@ def _tell(row: Association, text: str, by: Viewer, now: datetime) -> None:
     )
 
 
-def apply(*, number: str, by: Viewer, now: datetime) -> None:
+def request_association_filing(*, number: str, by: Viewer, now: datetime) -> None:
     """Ask the sub-district to file an association.
 
     Only the number of members is checked now; the sub-district checks the documents.
     """
     with write_to_register(by=by, now=now) as writer:
-        row, terms = take(number, by), queries.terms(filing.FILED, to_local_date(now))
+        row, terms = lock_association(number, by), queries.get_filing_requirements(filing.FILED, to_local_date(now))
         if row.applied_at is None:
             # The required funds and documents are passed as if present, so that only the member count can fail.
-            filing.need_met(terms, members=queries.members(row).count(), fen=terms.fen, papers=terms.papers)
+            filing.require_filing_requirements_met(
+                terms, members=queries.list_current_memberships(row).count(), fen=terms.fen, papers=terms.papers
+            )
             row.applied_at, row.why = now, ""
-            _move(writer, row, "association_applied")
+            _apply_association_transition(writer, row, "association_applied")
 
 
-def send_back(*, number: str, why: str, by: Viewer, now: datetime) -> None:
+def return_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
     """Return an association's filing request with a reason, and notify the officers."""
     require(why.strip(), _("请写明原因。"))
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by, FILE)
+        row = lock_association(number, by, FILE)
         require(row.applied_at, _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
         row.applied_at, row.why = None, collapse_whitespace(why)
-        _move(writer, row, "association_returned")
-        _tell(row, _("%(name)s还不能备案：%(why)s") % {"name": row, "why": row.why}, by, now)
+        _apply_association_transition(writer, row, "association_returned")
+        _notify_officers(row, _("%(name)s还不能备案：%(why)s") % {"name": row, "why": row.why}, by, now)
 
 
-def file(
+def record_association_filing(
     *, number: str, step: str, papers: Collection[str], by: Viewer, now: datetime, on: date | None = None,
     fen: int = 0, code: str = "",
 ) -> None:  # fmt: skip
@@ -252,56 +258,61 @@ def file(
     groups.require_plausible_year(day)
     require(day <= today, _("这一天还没到。办好了以后再记。"))
     with write_to_register(by=by, now=now) as writer:
-        row, terms = take(number, by, FILE), queries.terms(step, day)
+        row, terms = lock_association(number, by, FILE), queries.get_filing_requirements(step, day)
         require(not may_manage_group(by, row.group, today), _("您在这个社团里任职，请别的同事来办。"))
-        members = queries.members(row).count()
+        members = queries.list_current_memberships(row).count()
         row.applied_at, row.why = None, ""
         if step == filing.REGISTERED:
             require(not row.filed_on or row.filed_on <= day, _("登记的日子不能比备案早。"))
-            row.registered_on, row.credit_code = day, filing.credit_code(code)
+            row.registered_on, row.credit_code = day, filing.parse_credit_code(code)
             taken = Association.objects.filter(credit_code=row.credit_code).exclude(pk=row.pk)
             require(not taken.exists(), _("这个代码是另一个社团的。"))
         else:
             row.filed_on = day
         asked = {"members": terms.members, "fen": terms.fen, "papers": list(terms.papers), "source": terms.source}
-        _move(writer, row, f"association_{step}", on=day.isoformat(), members=members, fen=fen, terms=asked)
-        filing.need_met(terms, members=members, fen=fen, papers=papers)
+        _apply_association_transition(
+            writer, row, f"association_{step}", on=day.isoformat(), members=members, fen=fen, terms=asked
+        )
+        filing.require_filing_requirements_met(terms, members=members, fen=fen, papers=papers)
         if day == today:
-            _tell(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
+            _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
 
 
-def wake(*, number: str, by: Viewer, now: datetime) -> None:
+def reactivate_association(*, number: str, by: Viewer, now: datetime) -> None:
     """Mark a dormant association as active again."""
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by)
+        row = lock_association(number, by)
         row.why = ""
-        _move(writer, row, "association_woke")
+        _apply_association_transition(writer, row, "association_woke")
 
 
-def stop(*, number: str, why: str, for_good: bool, by: Viewer, now: datetime) -> None:
+def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: Viewer, now: datetime) -> None:
     """Mark an association as dormant, or close it and post its last annual account.
 
     Only the sub-district may close a filed association.
     """
     require(why.strip(), _("请写明原因。"))
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by, RUN if for_good else KEEP)
+        row = lock_association(number, by, RUN if for_good else KEEP)
         ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False).count()
         require(not ahead, _("它还有 %(n)s 场活动没办。请先取消，报了名的人才会接到通知。") % {"n": ahead})
         was, row.why, row.applied_at = row.state, collapse_whitespace(why), None
-        _move(writer, row, "association_closed" if for_good else "association_asleep")
+        _apply_association_transition(writer, row, "association_closed" if for_good else "association_asleep")
         if for_good:
             require(was == filing.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
-            _tell(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
+            _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
             if was != filing.IDEA:
-                _post(writer, row, to_local_date(now).year)
+                _store_annual_account(writer, row, to_local_date(now).year)
             if row.group.ended_on is None:
                 groups.dissolve_group(group=row.group, by=SYSTEM, now=now)
 
 
-def _post(writer: RegisterWriter, row: Association, year: int) -> None:
+def _store_annual_account(writer: RegisterWriter, row: Association, year: int) -> None:
     today = to_local_date(writer.now)
-    figures, whole = asdict(queries.counted(row, year, today)), year < today.year or row.state == filing.CLOSED
+    figures, whole = (
+        asdict(queries.compute_annual_figures(row, year, today)),
+        year < today.year or row.state == filing.CLOSED,
+    )
     if not row.accounts.filter(year=year, figures=canon.dumps(figures), whole=whole).exists():
         said = {"figures": canon.dumps(figures), "whole": whole, "posted_on": today}
         YearAccount.objects.update_or_create(association=row, year=year, defaults=said)
@@ -309,20 +320,22 @@ def _post(writer: RegisterWriter, row: Association, year: int) -> None:
         writer.update_thread(row.thread)
 
 
-def post(*, number: str, year: int, by: Viewer, now: datetime) -> None:
+def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) -> None:
     """Publish an association's figures for a year, as they are counted now.
 
     Posting again corrects them; the register keeps every version.
     """
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by)
+        row = lock_association(number, by)
         require(
             to_local_date(row.thread.opened_at).year <= year <= to_local_date(now).year, _("这一年没有这个社团的记录。")
         )
-        _post(writer, row, year)
+        _store_annual_account(writer, row, year)
 
 
-def set_terms(*, step: str, terms: filing.Terms, by: Viewer, now: datetime, key: str = "") -> None:
+def set_filing_requirements(
+    *, step: str, terms: filing.FilingRequirements, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Store the local requirements for filing or registering an association.
 
     Writes no register entry: each filing records the requirements that it was checked against.

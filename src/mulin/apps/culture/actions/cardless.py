@@ -16,8 +16,8 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.culture.actions import places, signing
-from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, spoken
-from mulin.apps.culture.actions.placed_notices import tell_placed
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.placed_notices import notify_of_places
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import lists, unchecked
 from mulin.apps.culture.queries.activities import ACTIVE
@@ -34,82 +34,86 @@ LONGEST_DOOR = 60
 _MAC = "sign-up-receipt"
 
 
-class Receipt(NamedTuple):
+class SignUpReceipt(NamedTuple):
     """A sign-up's public code and the secret that gives access to the sign-up."""
 
     code: str
     secret: str
 
 
-def _write_receipt(number: str, receipt: Receipt) -> str:
+def _serialize_receipt(number: str, receipt: SignUpReceipt) -> str:
     return f"{number}\n{receipt.code}\n{canon.read_code(receipt.secret)}"
 
 
-def find_by_receipt(number: str, receipt: Receipt) -> SignUp | None:
+def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | None:
     """Return the sign-up that matches a receipt, under the server's current key or a former one."""
     rows = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
     row, macs = (
         rows.select_related("occasion__room").first(),
-        tokens.compute_macs_for_all_keys(_MAC, _write_receipt(number, receipt)),
+        tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(number, receipt)),
     )
     return row if row and any(constant_time_compare(row.secret_mac, mac) for mac in macs) else None
 
 
-def choose_state(held: ActivityTransaction, shift: Occasion | None) -> str:
+def choose_sign_up_state(held: ActivityTransaction, shift: Occasion | None) -> str:
     """Return the state that one more sign-up for the activity or shift would get now."""
     activity = held.activity
     if shift or activity.places is None:
-        room = unchecked.count_places(activity, shift, held.writer.now)
+        room = unchecked.count_public_places(activity, shift, held.writer.now)
         taken = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
         return State.FULL if room is not None and taken >= room else State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
-    return State.IN if activity.stage != Stage.CLOSED and lists.free(activity) > 0 else State.WAITING
+    return State.IN if activity.stage != Stage.CLOSED and lists.count_free_places(activity) > 0 else State.WAITING
 
 
-def end_pending(held: ActivityTransaction, row: SignUp, state: str) -> None:
+def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
     """Set a pending sign-up's state, and notify the person if the state decides whether she can come."""
     row.state = state
     row.save(update_fields=["state"])
     if state == State.FULL:
         held.notify_people([(row.person, places.about(row), "核对到您的时候已经满了，没有报上，对不起。")])
     elif row.occasion:
-        held.notify_people([(row.person, places.about(row), f"报上了，请{spoken(row.occasion.starts_at)}来帮忙。")])
+        held.notify_people(
+            [(row.person, places.about(row), f"报上了，请{format_spoken_time(row.occasion.starts_at)}来帮忙。")]
+        )
     elif state == State.IN and held.activity.stage == Stage.DRAWN:
         held.notify_people([(row.person, places.about(row), f"还有空位，报名号{row.code}有名额了。")])
     elif state == State.IN:
-        tell_placed(held, [row])
+        notify_of_places(held, [row])
 
 
-def _has_allowance(held: ActivityTransaction, shift: Occasion | None) -> bool:
-    limit = unchecked.find_limit(held.activity, shift, held.writer.now)
+def _is_below_unchecked_limit(held: ActivityTransaction, shift: Occasion | None) -> bool:
+    limit = unchecked.find_unchecked_limit(held.activity, shift, held.writer.now)
     counting = held.activity.sign_ups.filter(occasion=shift, unchecked=True, state__in=ACTIVE)
     return limit is None or counting.count() < limit
 
 
-def admit_pending(held: ActivityTransaction, shift: Occasion | None) -> None:
+def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) -> None:
     """Activate a list's earliest pending sign-ups, up to the limit on unchecked sign-ups."""
-    rows = unchecked.list_unchecked(held.writer.now).filter(activity=held.activity, occasion=shift, state=State.PENDING)
+    rows = unchecked.list_unchecked_sign_ups(held.writer.now).filter(
+        activity=held.activity, occasion=shift, state=State.PENDING
+    )
     for row in rows.select_related("person", "occasion"):
-        if not _has_allowance(held, shift) or (state := choose_state(held, shift)) == State.FULL:
+        if not _is_below_unchecked_limit(held, shift) or (state := choose_sign_up_state(held, shift)) == State.FULL:
             return
-        end_pending(held, row, state)
+        resolve_pending_sign_up(held, row, state)
 
 
-def _check_open(held: ActivityTransaction, shift: Occasion | None) -> None:
+def _require_sign_up_open(held: ActivityTransaction, shift: Occasion | None) -> None:
     if shift:
         require(not shift.cancelled, _("这一场取消了。"))
         require(held.writer.now < shift.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
     else:
         require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
         require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
-    waiting = unchecked.list_unchecked(held.writer.now).filter(activity=held.activity, occasion=shift)
+    waiting = unchecked.list_unchecked_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
     require(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
 
 
-def sign_up(
+def sign_up_without_card(
     *, number: str, name: str, door: str, phone: str, by: Viewer, now: datetime, order: int | None = None, key: str = ""
-) -> Receipt:
+) -> SignUpReceipt:
     """Sign up one person without a card for an activity, or with `order` for one shift; return the receipt.
 
     Beyond the limit on unchecked sign-ups, the sign-up is pending until a worker checks it.
@@ -120,20 +124,22 @@ def sign_up(
     secret = canon.code(tokens.compute_mac("sign-up-secret", token), 8, 4)
     with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as held:
         if held.earlier_result is not None:
-            return Receipt(held.earlier_result, secret)
+            return SignUpReceipt(held.earlier_result, secret)
         activity, shift = held.activity, None if order is None else held.get_occasion(order)
         require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
-        _check_open(held, shift)
-        places.catch_up(held)
-        admit_pending(held, shift)
-        state = choose_state(held, shift)
+        _require_sign_up_open(held, shift)
+        places.advance_lottery(held)
+        admit_pending_sign_ups(held, shift)
+        state = choose_sign_up_state(held, shift)
         full = _("这一场的帮手已经够了，谢谢您。请看看别的场次。") if shift else _("场地坐不下了，已经报满了。")
         require(state != State.FULL, full)
         # Always a new guest: matching the name would reveal who lives here or has signed up.
         guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
         agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": wording.describe_consent()}
         Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **agreed)
-        receipt = Receipt(signing.pick_code(set(activity.sign_ups.values_list("code", flat=True))), secret)
+        receipt = SignUpReceipt(
+            signing.pick_sign_up_code(set(activity.sign_ups.values_list("code", flat=True))), secret
+        )
         SignUp.objects.create(
             activity=activity,
             occasion=shift,
@@ -141,9 +147,9 @@ def sign_up(
             person=guest,
             name=guest.name,
             door=door.strip(),
-            state=state if _has_allowance(held, shift) else State.PENDING,
+            state=state if _is_below_unchecked_limit(held, shift) else State.PENDING,
             unchecked=True,
-            secret_mac=tokens.compute_mac(_MAC, _write_receipt(number, receipt)),
+            secret_mac=tokens.compute_mac(_MAC, _serialize_receipt(number, receipt)),
             signed_at=now,
             recorded_by=by.ref,
         )
@@ -151,25 +157,25 @@ def sign_up(
     return receipt
 
 
-def _open(number: str, receipt: Receipt) -> SignUp:
-    if (row := find_by_receipt(number, receipt)) is None:
+def _get_sign_up_or_404(number: str, receipt: SignUpReceipt) -> SignUp:
+    if (row := find_sign_up_by_receipt(number, receipt)) is None:
         raise Http404
     return row
 
 
-def accept(*, number: str, receipt: Receipt, by: Viewer, now: datetime) -> None:
+def accept_offer_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, now: datetime) -> None:
     """Accept the place offered to the sign-up that a receipt identifies."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
-        row = _open(number, receipt)
+        row = _get_sign_up_or_404(number, receipt)
         require(row.state != State.PENDING, _("还没有轮到这个报名号。"))
-        signing.accept(number=number, code=row.code, by=SYSTEM, now=now)
+        signing.accept_offered_place(number=number, code=row.code, by=SYSTEM, now=now)
 
 
-def give_back(*, number: str, receipt: Receipt, by: Viewer, now: datetime) -> None:
+def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, now: datetime) -> None:
     """Cancel the sign-up or shift that a receipt identifies, and admit pending sign-ups."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
-        row = _open(number, receipt)
+        row = _get_sign_up_or_404(number, receipt)
         SignUp.objects.filter(pk=row.pk, state=State.PENDING).update(state=State.GONE)
-        signing.give_back(number=number, code=row.code, by=SYSTEM, now=now)
+        signing.cancel_sign_up(number=number, code=row.code, by=SYSTEM, now=now)
     with activity_transaction(number, by=SYSTEM, now=now) as held:  # anew, because leaving may have moved the list on
-        admit_pending(held, row.occasion)
+        admit_pending_sign_ups(held, row.occasion)

@@ -11,10 +11,10 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import cardless, paper_sign_ups, places
-from mulin.apps.culture.actions.date_notices import drop_unconcerned
+from mulin.apps.culture.actions.date_notices import drop_date_notices_for_leavers
 from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction
 from mulin.apps.culture.models import SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import unchecked
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.gate import Viewer
@@ -25,15 +25,15 @@ from mulin.core.people.models import Person
 from mulin.core.refusals import require
 
 State = SignUp.State
-Answer = Person | Literal["guest", "decline"]
+CheckDecision = Person | Literal["guest", "decline"]
 
 
-def may_check(viewer: Viewer, place_path: str) -> bool:
+def may_check_sign_ups(viewer: Viewer, place_path: str) -> bool:
     """Return whether the viewer may both run activities and edit residents' records at the place."""
-    return viewer.can(VERB, place_path) and viewer.can("people.edit", place_path)
+    return viewer.can(RUN_PERMISSION, place_path) and viewer.can("people.edit", place_path)
 
 
-def _end(held: ActivityTransaction, row: SignUp, state: str) -> None:
+def _close_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
     row.state, row.lost, row.untold = state, False, False
     row.save(update_fields=["state", "lost", "untold"])
     personal.withdraw_pending_notes([places.about(row)], now=held.writer.now)
@@ -52,7 +52,7 @@ def _find_known_guest(guest: Person) -> Person:
     )
 
 
-def _drop_double(held: ActivityTransaction, row: SignUp, person: Person) -> None:
+def _drop_duplicate_sign_up(held: ActivityTransaction, row: SignUp, person: Person) -> None:
     """Of one person's two sign-ups, keep the earlier one, not the one with the better draw.
 
     What a person got with her card or from a worker is never lost to a sign-up that anybody could have
@@ -61,17 +61,17 @@ def _drop_double(held: ActivityTransaction, row: SignUp, person: Person) -> None
     hers = held.activity.sign_ups.filter(person=person, occasion=row.occasion, state__in=ACTIVE)
     if twin := hers.exclude(pk=row.pk).first():
         as_good = not twin.secret_mac and (twin.state in (State.IN, State.OFFERED) or twin.state == row.state)
-        _end(held, row if row.state == State.PENDING or twin.pk < row.pk or as_good else twin, State.DOUBLE)
+        _close_sign_up(held, row if row.state == State.PENDING or twin.pk < row.pk or as_good else twin, State.DOUBLE)
     elif (shift := row.occasion) and person != row.person and shift.ends_at > held.writer.now:
         availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
 
 
-def _confirm(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
+def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
     by, now = held.writer.by, held.writer.now
     person = resident or _find_known_guest(guest)
     require(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
     require(person == guest or guest.guest, _("这条报名已经并到一位居民的档案里了，请重新打开这一页。"))
-    _drop_double(held, row, person)
+    _drop_duplicate_sign_up(held, row, person)
     row.person, row.unchecked, row.door = person, False, row.door if person.guest else ""
     row.save(update_fields=["unchecked", "door"])
     if person != guest:
@@ -80,32 +80,32 @@ def _confirm(held: ActivityTransaction, row: SignUp, guest: Person, resident: Pe
     for namesake in guests.list_resident_namesakes(person) if person.guest else ():
         record_not_duplicates(one=person, other=namesake, by=by, now=now)
     if row.state == State.PENDING:
-        cardless.end_pending(held, row, cardless.choose_state(held, row.occasion))
+        cardless.resolve_pending_sign_up(held, row, cardless.choose_sign_up_state(held, row.occasion))
     closes_at = held.activity.closes_at
     if closes_at and row.signed_at < closes_at and not row.occasion:
-        paper_sign_ups.join_draw(held, [row.code])
+        paper_sign_ups.add_sign_ups_to_draw(held, [row.code])
 
 
-def check(*, number: str, answers: Mapping[UUID, Answer], by: Viewer, now: datetime) -> int:
+def resolve_unchecked_sign_ups(*, number: str, answers: Mapping[UUID, CheckDecision], by: Viewer, now: datetime) -> int:
     """Confirm or decline unchecked sign-ups, oldest first; return how many were still unchecked.
 
     A person who signed up in time and is confirmed on the closing day still joins the draw.
     """
     with activity_transaction(number, by=by, now=now) as held:
-        if not may_check(by, held.activity.place_path):
+        if not may_check_sign_ups(by, held.activity.place_path):
             raise Http404
-        places.catch_up(held)
-        waiting = unchecked.list_unchecked(now).filter(activity=held.activity, uuid__in=answers)
+        places.advance_lottery(held)
+        waiting = unchecked.list_unchecked_sign_ups(now).filter(activity=held.activity, uuid__in=answers)
         rows = list(waiting.select_related("person", "occasion"))
         for row in rows:
             row.refresh_from_db(fields=["state"])  # an earlier row's merge may have offered her a place
             answer = answers[row.uuid]
             if answer == "decline":
-                _end(held, row, State.DECLINED)
-                drop_unconcerned(held, [row.person])
+                _close_sign_up(held, row, State.DECLINED)
+                drop_date_notices_for_leavers(held, [row.person])
             elif row.person:
-                _confirm(held, row, row.person, answer if isinstance(answer, Person) else None)
-        places.catch_up(held)
+                _confirm_sign_up(held, row, row.person, answer if isinstance(answer, Person) else None)
+        places.advance_lottery(held)
         for shift in dict.fromkeys(row.occasion for row in rows):
-            cardless.admit_pending(held, shift)
+            cardless.admit_pending_sign_ups(held, shift)
     return len(rows)

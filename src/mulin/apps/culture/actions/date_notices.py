@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import Q
 from django.urls import reverse
 
-from mulin.apps.culture.actions.holding import ActivityTransaction, name_leader_vacancy
+from mulin.apps.culture.actions.holding import ActivityTransaction, format_leader_vacancy_key
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.groups.models import Membership, Office
@@ -34,12 +34,12 @@ STYLE = DateWordingStyle(
 )
 
 
-def get_slot(row: Occasion) -> Slot | None:
+def get_occasion_slot(row: Occasion) -> Slot | None:
     """Return an occasion's time and place, or None if the occasion is cancelled."""
     return None if row.cancelled else Slot(row.starts_at, row.ends_at, f"{row.room.name if row.room else ''}{row.spot}")
 
 
-def find_concerned(activity: Activity, now: datetime) -> tuple[list[Person], dict[int, list[Person]]]:
+def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list[Person], dict[int, list[Person]]]:
     """Return the people to notify about any date of an activity, and the helpers of each date.
 
     People recorded as having left are included: their messages are held back, and are still there if the
@@ -50,7 +50,7 @@ def find_concerned(activity: Activity, now: datetime) -> tuple[list[Person], dic
     listed = activity.sign_ups.filter(Q(state__in=ACTIVE) | gone, person__isnull=False)
     leaders = [activity.leader_id, activity.parent.leader_id if activity.parent else None]
     found = Q(pk__in=listed.filter(occasion=None).values("person")) | Q(pk__in=[key for key in leaders if key])
-    vacant = [name_leader_vacancy(one) for one in (activity, activity.parent) if one]
+    vacant = [format_leader_vacancy_key(one) for one in (activity, activity.parent) if one]
     found |= Q(pk__in=Vacancy.objects.filter(subject__in=vacant).values("departure__person"))
     if activity.group_id:
         offices = Office.objects.filter(group=activity.group_id)
@@ -69,7 +69,7 @@ def find_concerned(activity: Activity, now: datetime) -> tuple[list[Person], dic
 
 def list_expected_people(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
     """Return the people whom some dates of an activity concern, with the helpers of those dates."""
-    everybody, helpers = find_concerned(activity, now)
+    everybody, helpers = list_date_notice_recipients(activity, now)
     return [*everybody, *(person for row in dates for person in helpers.get(row.pk, ()))]
 
 
@@ -80,17 +80,19 @@ def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     return tuple(Facility.objects.filter(uuid__in=rooms).values_list("name", flat=True)) if rooms else ()
 
 
-def announce_dates(held: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
+def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
     """Notify everybody concerned about saved occasions, each given with its previous time and place."""
     activity = held.activity
     link = reverse("culture:activity", args=[activity.number])
     subject = AppointmentSubject(
         activity.number, STYLE, activity.title, link, nothing_left=not held.list_upcoming_occasions().exists()
     )
-    everybody, helpers = find_concerned(activity, held.writer.now)
+    everybody, helpers = list_date_notice_recipients(activity, held.writer.now)
     warned = _list_closed_rooms(activity)
     changes = {
-        row.pk: DateChange(str(row.order), was, get_slot(row), row.why, bool(was and was.place.startswith(warned)))
+        row.pk: DateChange(
+            str(row.order), was, get_occasion_slot(row), row.why, bool(was and was.place.startswith(warned))
+        )
         for row, was in changed
     }
     notices = [
@@ -110,7 +112,7 @@ def word_vacancy(title: str) -> str:
 def announce_leader(held: ActivityTransaction, former_title: str) -> None:
     """Tell those on the list that it has another leader, whose name is not public, in place of earlier such news."""
     activity, now = held.activity, held.writer.now
-    about = watching.format_setback_reference(name_leader_vacancy(activity))
+    about = watching.format_setback_reference(format_leader_vacancy_key(activity))
     personal.withdraw_pending_notes([about], now=now)
     if activity.leader is None or not held.list_upcoming_occasions().exists():
         return
@@ -121,11 +123,11 @@ def announce_leader(held: ActivityTransaction, former_title: str) -> None:
     held.notify_people((person, about, "老师或带队人有调整，已经安排好了。") for person in people)
 
 
-def drop_unconcerned(held: ActivityTransaction, people: Collection[Person | None]) -> None:
+def drop_date_notices_for_leavers(held: ActivityTransaction, people: Collection[Person | None]) -> None:
     """Drop the unsent date notifications of people who no longer take part in the activity."""
     if not appointments.list_pending_date_messages([held.activity.number]).exists():
         return
-    everybody, helpers = find_concerned(held.activity, held.writer.now)
+    everybody, helpers = list_date_notice_recipients(held.activity, held.writer.now)
     left = set(people).difference(everybody, *helpers.values())
     appointments.cancel_pending_date_messages(
         [held.activity.number], people=[one for one in left if one], now=held.writer.now

@@ -15,10 +15,16 @@ from django.db.models import Max, Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import closing
-from mulin.apps.culture.actions.date_notices import announce_dates, get_slot
-from mulin.apps.culture.actions.holding import CANCELLED, PLANNED, ActivityTransaction, activity_transaction, spoken
+from mulin.apps.culture.actions.date_notices import get_occasion_slot, notify_date_changes
+from mulin.apps.culture.actions.holding import (
+    CANCELLED,
+    PLANNED,
+    ActivityTransaction,
+    activity_transaction,
+    format_spoken_time,
+)
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.queries.activities import family
+from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.core.gate import Viewer
 from mulin.core.language import format_short_date
 from mulin.core.meetings.actions.calling import clean_required_line
@@ -31,12 +37,12 @@ from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.writing import format_chain_timestamp
 from mulin.core.refusals import Refusal, require
 
-MOST, MOST_HELPERS = 400, 200
-AHEAD = timedelta(days=550)
+MAX_OCCASIONS, MOST_HELPERS = 400, 200
+PLANNING_HORIZON = timedelta(days=550)
 
 
 @dataclass(frozen=True)
-class When:
+class OccasionPlan:
     """A requested occasion: start, end, location and the number of helpers wanted."""
 
     starts: datetime
@@ -46,7 +52,7 @@ class When:
     helpers: int = 0
 
 
-def facts(row: Occasion) -> list[Any]:
+def serialize_occasion(row: Occasion) -> list[Any]:
     """Return an occasion's number, start, end and room for a register entry."""
     return [
         row.order,
@@ -56,12 +62,12 @@ def facts(row: Occasion) -> list[Any]:
     ]
 
 
-def _check(activity: Activity, one: When, now: datetime) -> None:
+def _validate_occasion(activity: Activity, one: OccasionPlan, now: datetime) -> None:
     day, room = to_local_date(one.starts), one.room
     require(one.starts < one.ends, _("结束比开始还早，请核对时间。"))
     require(one.ends <= end_of_day(day), _("一场要在当天结束。跨天的，请分成几场。"))
     require(day >= to_local_date(now), _("%(day)s已经过去了，请核对日期。") % {"day": format_short_date(day)})
-    require(one.starts <= now + AHEAD, _("最远只能排到一年半以后，请核对年份。"))
+    require(one.starts <= now + PLANNING_HORIZON, _("最远只能排到一年半以后，请核对年份。"))
     require(room or collapse_whitespace(one.spot), _("请选一个场地，或者写在哪里。"))
     require(0 <= one.helpers <= MOST_HELPERS, _("一场最多请 %(n)s 位帮手。") % {"n": MOST_HELPERS})
     if room:
@@ -74,13 +80,13 @@ def _check(activity: Activity, one: When, now: datetime) -> None:
         require(day > to_local_date(activity.closes_at), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。"))
 
 
-def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasion]) -> None:
+def _require_rooms_free(activity: Activity, when: Sequence[OccasionPlan], others: Sequence[Occasion]) -> None:
     """Refuse occasions that clash with the activity's own dates or with other room bookings.
 
     A festival and its parts share their rooms; one activity cannot be in one spot twice at a time.
     """
-    own = [When(row.starts_at, row.ends_at, row.room, row.spot) for row in others if not row.cancelled]
-    days: dict[tuple[object, ...], list[When]] = {}
+    own = [OccasionPlan(row.starts_at, row.ends_at, row.room, row.spot) for row in others if not row.cancelled]
+    days: dict[tuple[object, ...], list[OccasionPlan]] = {}
     for one in (*own, *when):
         days.setdefault(
             (to_local_date(one.starts), one.room and one.room.pk, collapse_whitespace(one.spot)), []
@@ -101,13 +107,13 @@ def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasi
             bookings.require_rooms_free(wanted, instead_of=whole, seats=activity.places or 0)
 
 
-def put_down(held: ActivityTransaction, when: Sequence[When], *, first: int) -> list[list[Any]]:
+def create_occasions(held: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int) -> list[list[Any]]:
     """Validate and create occasions; return their data for the register entry."""
     activity, now = held.activity, held.writer.now
-    require(first + len(when) - 1 <= MOST, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MOST})
+    require(first + len(when) - 1 <= MAX_OCCASIONS, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
     for one in when:
-        _check(activity, one, now)
-    _need_room(activity, when, list(activity.occasions.select_related("room")) if first > 1 else [])
+        _validate_occasion(activity, one, now)
+    _require_rooms_free(activity, when, list(activity.occasions.select_related("room")) if first > 1 else [])
     rows = Occasion.objects.bulk_create(
         Occasion(
             activity=activity,
@@ -121,14 +127,16 @@ def put_down(held: ActivityTransaction, when: Sequence[When], *, first: int) -> 
         )
         for order, one in enumerate(sorted(when, key=lambda one: one.starts), first)
     )
-    return [facts(row) for row in rows]
+    return [serialize_occasion(row) for row in rows]
 
 
-def _settle(held: ActivityTransaction) -> None:
+def _update_activity_state(held: ActivityTransaction) -> None:
     """Mark an activity as cancelled if no date is left, or as planned if a date is still to come."""
     activity = held.activity
     state = activity.thread.state
-    last = Occasion.objects.filter(family(activity), cancelled=False).aggregate(last=Max("ends_at"))["last"]
+    last = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False).aggregate(last=Max("ends_at"))[
+        "last"
+    ]
     if last is None:
         state = CANCELLED
     elif last > held.writer.now:
@@ -139,23 +147,23 @@ def _settle(held: ActivityTransaction) -> None:
         activity.save(update_fields=["look_at"])
 
 
-def add(*, number: str, when: Sequence[When], by: Viewer, now: datetime, key: str = "") -> None:
+def add_occasions(*, number: str, when: Sequence[OccasionPlan], by: Viewer, now: datetime, key: str = "") -> None:
     """Add dates to an activity and notify the people concerned."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
         require(when, _("请写哪一天、几点到几点。"))
-        closing.bring_forward(held, min(one.starts for one in when))
+        closing.bring_deadline_forward(held, min(one.starts for one in when))
         last = held.activity.occasions.aggregate(last=Max("order"))["last"] or 0
         held.writer.add_entry(
-            held.activity.thread, "occasions_added", {"occasions": put_down(held, when, first=last + 1)}
+            held.activity.thread, "occasions_added", {"occasions": create_occasions(held, when, first=last + 1)}
         )
-        _settle(held)
+        _update_activity_state(held)
         added = held.activity.occasions.filter(order__gt=last).select_related("room")
-        announce_dates(held, [(row, None) for row in added])
+        notify_date_changes(held, [(row, None) for row in added])
 
 
-def _release_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
+def _release_busy_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
     """Remove and return the helpers who have another appointment at the occasion's new time."""
     helpers = list(row.helpers.filter(state=SignUp.State.IN, person__isnull=False).select_related("person"))
     taken = availability.list_busy_periods(
@@ -171,13 +179,13 @@ def _release_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
     return busy
 
 
-def _move(held: ActivityTransaction, row: Occasion, to: When, why: str) -> None:
-    activity, now, before = held.activity, held.writer.now, get_slot(row)
+def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionPlan, why: str) -> None:
+    activity, now, before = held.activity, held.writer.now, get_occasion_slot(row)
     was = row.starts_at
     require(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
-    closing.bring_forward(held, to.starts)
-    _check(activity, to, now)
-    _need_room(activity, [to], list(activity.occasions.exclude(pk=row.pk).select_related("room")))
+    closing.bring_deadline_forward(held, to.starts)
+    _validate_occasion(activity, to, now)
+    _require_rooms_free(activity, [to], list(activity.occasions.exclude(pk=row.pk).select_related("room")))
     same = (row.starts_at, row.ends_at, row.room, row.spot) == (
         to.starts,
         to.ends,
@@ -198,22 +206,24 @@ def _move(held: ActivityTransaction, row: Occasion, to: When, why: str) -> None:
     )
     row.rolled_at = None
     row.save()
-    held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": facts(row)})
-    busy = _release_helpers(held, row)
-    announce_dates(held, [(row, before)])
-    text = f"原定{spoken(was)}的一场改在{spoken(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
+    held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": serialize_occasion(row)})
+    busy = _release_busy_helpers(held, row)
+    notify_date_changes(held, [(row, before)])
+    text = f"原定{format_spoken_time(was)}的一场改在{format_spoken_time(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
     held.notify_people((one.person, personal.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
 
-def move(*, number: str, order: int, to: When, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def move_occasion(
+    *, number: str, order: int, to: OccasionPlan, why: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Change an occasion's time, place or number of helpers; a cancelled occasion is reinstated."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            _move(held, held.get_occasion(order), to, why)
-            _settle(held)
+            _apply_occasion_move(held, held.get_occasion(order), to, why)
+            _update_activity_state(held)
 
 
-def _cancel(held: ActivityTransaction, row: Occasion, why: str) -> None:
+def _mark_occasion_cancelled(held: ActivityTransaction, row: Occasion, why: str) -> None:
     now = held.writer.now
     if row.came:
         said = {"title": held.activity.title, "day": format_short_date(to_local_date(row.starts_at)), "n": row.came}
@@ -224,27 +234,27 @@ def _cancel(held: ActivityTransaction, row: Occasion, why: str) -> None:
     held.writer.add_entry(held.activity.thread, "occasion_cancelled", {"order": row.order})
 
 
-def _cancel_all(held: ActivityTransaction, rows: Sequence[Occasion], why: str) -> None:
+def _cancel_occasions_and_notify(held: ActivityTransaction, rows: Sequence[Occasion], why: str) -> None:
     """Cancel occasions, freeing their helpers, with one message per person however many dates go."""
-    changed = [(row, get_slot(row)) for row in rows]
+    changed = [(row, get_occasion_slot(row)) for row in rows]
     for row in rows:
-        _cancel(held, row, why)
-    announce_dates(held, changed)
-    _settle(held)
+        _mark_occasion_cancelled(held, row, why)
+    notify_date_changes(held, changed)
+    _update_activity_state(held)
 
 
-def cancel(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def cancel_occasion(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel one occasion, whether in the future or in the past."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay and not (row := held.get_occasion(order)).cancelled:
-            _cancel_all(held, [row], why)
+            _cancel_occasions_and_notify(held, [row], why)
 
 
-def _on(day: date | None) -> Q:
+def _build_day_filter(day: date | None) -> Q:
     return Q(starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day)) if day else Q()
 
 
-def change_day(
+def move_or_cancel_day(
     *,
     number: str,
     day: date | None,
@@ -264,7 +274,9 @@ def change_day(
         if whole.is_replay:
             return
         require(day or not (to or room), _("请选是哪一天的安排要改。"))
-        rows = Occasion.objects.filter(family(whole.activity), _on(day), cancelled=False, came=0, ends_at__gt=now)
+        rows = Occasion.objects.filter(
+            build_occasions_filter(whole.activity), _build_day_filter(day), cancelled=False, came=0, ends_at__gt=now
+        )
         numbers = list(dict.fromkeys(rows.order_by("activity").values_list("activity__thread__number", flat=True)))
         require(numbers, _("这一天没有还能改的安排。"))
         for one in numbers:
@@ -275,15 +287,17 @@ def change_day(
                     to
                     and to != day
                     and held.activity.traits.whole
-                    and held.list_upcoming_occasions().filter(_on(to)).exists()
+                    and held.list_upcoming_occasions().filter(_build_day_filter(to)).exists()
                 )
                 if not (to or room) or (there and len(numbers) > 1):
-                    _cancel_all(held, own, why)
+                    _cancel_occasions_and_notify(held, own, why)
                     continue
                 for row in own:
                     later = to - day if to and day else timedelta()
                     spot = "" if room else row.spot
-                    moved = When(row.starts_at + later, row.ends_at + later, room or row.room, spot, row.helpers_wanted)
-                    _move(held, row, moved, why)
-                _settle(held)
-        _settle(whole)
+                    moved = OccasionPlan(
+                        row.starts_at + later, row.ends_at + later, room or row.room, spot, row.helpers_wanted
+                    )
+                    _apply_occasion_move(held, row, moved, why)
+                _update_activity_state(held)
+        _update_activity_state(whole)

@@ -21,10 +21,10 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.used import find_referenced_rows
 
-Who = Person | GuestDetails | str  # a text is a name as a neighbour wrote it
+Participant = Person | GuestDetails | str  # a text is a name as a neighbour wrote it
 
 
-def find_person(who: Who, place_path: str, now: datetime) -> Person:
+def get_or_create_participant(who: Participant, place_path: str, now: datetime) -> Person:
     """Return a participant's person record, creating one for a new guest."""
     if isinstance(who, Person):
         return who
@@ -32,7 +32,7 @@ def find_person(who: Who, place_path: str, now: datetime) -> Person:
     return guests.get_or_create_guest(name=name, phone=phone, place_path=place_path, now=now)
 
 
-def find_companion(who: Who, first: Person, now: datetime) -> tuple[Person, str]:
+def resolve_companion(who: Participant, first: Person, now: datetime) -> tuple[Person, str]:
     """Return the record of a person who comes with `first`, and the name if only a name was given.
 
     A name that fits one resident of their community means that resident. Any other name creates a guest,
@@ -44,11 +44,11 @@ def find_companion(who: Who, first: Person, now: datetime) -> tuple[Person, str]
         if resident is not None:
             return resident, resident.name
         who = GuestDetails(name)
-    person = find_person(who, first.place_path, now)
+    person = get_or_create_participant(who, first.place_path, now)
     return person, "" if isinstance(who, Person) else person.name
 
 
-def claim_row(held: ActivityTransaction, person: Person, *, said: bool) -> str:
+def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said: bool) -> str:
     """Link a resident to the sign-up that carries only her name; return its code, or an empty string.
 
     Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the
@@ -67,26 +67,26 @@ def claim_row(held: ActivityTransaction, person: Person, *, said: bool) -> str:
     if not said and (row.first or (guest and guest.phone) or namesakes.count() != 1):
         return ""
     SignUp.objects.filter(pk=row.pk).update(person=person)
-    _move_presences(row, person)
+    _reassign_attendance(row, person)
     # A guest who has more than this row stays, and a worker is asked whether to merge her.
     if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
-        _readdress(guest, person, held.writer.now)
+        _readdress_notifications(guest, person, held.writer.now)
         guest.delete()
     return row.code
 
 
-def _readdress(guest: Person, person: Person, now: datetime) -> None:
+def _readdress_notifications(guest: Person, person: Person, now: datetime) -> None:
     draft = direct.build_person_addressee(person)
     Notification.objects.filter(person=guest).update(person=person, number=draft.number, place_path=draft.place_path)
     notifications.readdress_pending_notifications(draft, now=now)
 
 
-def _move_presences(row: SignUp, person: Person) -> None:
+def _reassign_attendance(row: SignUp, person: Person) -> None:
     there = Presence.objects.filter(occasion=OuterRef("occasion"), person=person)
     Presence.objects.filter(~Exists(there), sign_up=row).update(person=person)
 
 
-def record_bare_names(*, now: datetime) -> None:
+def create_guests_for_bare_names(*, now: datetime) -> None:
     """Create guest records for name-only sign-ups to coming activities, so that they get notifications.
 
     Older versions stored such sign-ups. The periodic tick calls this.
@@ -97,6 +97,6 @@ def record_bare_names(*, now: datetime) -> None:
         with transaction.atomic():
             # Check again under the lock: the row may have changed since the list was read.
             if SignUp.objects.select_for_update().filter(pk=row.pk, person=None, name=row.name).exists():
-                guest = find_person(row.name, row.activity.place_path, now)
+                guest = get_or_create_participant(row.name, row.activity.place_path, now)
                 SignUp.objects.filter(pk=row.pk).update(person=guest)
-                _move_presences(row, guest)
+                _reassign_attendance(row, guest)

@@ -34,7 +34,7 @@ class ActivityTransaction(ActionTransaction):
     @property
     def actor_is_organiser(self) -> bool:
         """Return whether the actor runs the activity."""
-        return policies.runs(self.writer.by, self.activity, to_local_date(self.writer.now))
+        return policies.may_run_activity(self.writer.by, self.activity, to_local_date(self.writer.now))
 
     def get_occasion(self, order: int) -> Occasion:
         """Return the activity's occasion with this number, or raise 404."""
@@ -75,11 +75,11 @@ def activity_transaction(
         yield held
 
 
-def name_leader_vacancy(activity: Activity) -> str:
+def format_leader_vacancy_key(activity: Activity) -> str:
     """Return the key of the vacancy under which a new leader of the activity is sought."""
     return f"leader:{activity.number}"
 
 
-def spoken(at: datetime) -> str:
+def format_spoken_time(at: datetime) -> str:
     """Format a date and time for reading out on the telephone."""
     return news.format_chinese_datetime(at.astimezone(ZONE))

@@ -47,7 +47,7 @@ STEPS = {  # from which states an entry leads to which
 
 
 @dataclass(frozen=True)
-class Words:
+class LessonContent:
     """The typed fields of a lesson: title, text, teacher and course."""
 
     title: str
@@ -56,22 +56,22 @@ class Words:
     course: Activity | None = None
 
 
-def take(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
+def lock_lesson(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
     """Lock and return a lesson, or raise 404 if the actor lacks the permission."""
     row = lock_row_or_404(Lesson, "thread", "place", thread__number=number)
     gate.require_permission(by, verb, row)
     return row
 
 
-def draft(number: str, by: Viewer) -> Lesson:
+def lock_draft_for_editing(number: str, by: Viewer) -> Lesson:
     """Lock a draft lesson and add the actor to its writers; the caller saves the row."""
-    row = take(number, by)
+    row = lock_lesson(number, by)
     require(row.state == State.DRAFT, _("这一课已经提交审核。要改，请先退回修改。"))
     row.writers = " ".join(sorted({*row.writers.split(), by.ref}))
     return row
 
 
-def _move(writer: RegisterWriter, row: Lesson, verb: str, **facts: Any) -> None:
+def _apply_lesson_transition(writer: RegisterWriter, row: Lesson, verb: str, **facts: Any) -> None:
     before, after = STEPS[verb]
     require(row.state in before, _("这一课现在不能这样做，可能别人刚处理过。请看一看它现在的样子。"))
     row.state = after
@@ -80,7 +80,7 @@ def _move(writer: RegisterWriter, row: Lesson, verb: str, **facts: Any) -> None:
     writer.update_thread(row.thread, state=after, public=after == State.PUBLISHED, title=row.title)
 
 
-def _put(row: Lesson, words: Words) -> None:
+def _set_lesson_content(row: Lesson, words: LessonContent) -> None:
     row.title, row.teacher, row.course = (
         collapse_whitespace(words.title),
         collapse_whitespace(words.teacher),
@@ -91,73 +91,73 @@ def _put(row: Lesson, words: Words) -> None:
     require(row.parts, _("正文还空着。"))
 
 
-def begin(*, words: Words, place: Place, by: Viewer, now: datetime, key: str = "") -> Lesson:
+def create_lesson(*, words: LessonContent, place: Place, by: Viewer, now: datetime, key: str = "") -> Lesson:
     """Create a lesson as a draft that is not yet public."""
     require_permission_at(by, WRITE, place.path)
     row = Lesson(place=place, writers=by.ref)
-    _put(row, words)
+    _set_lesson_content(row, words)
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Lesson.objects.select_related("thread").get(thread__number=earlier)
         row.thread = writer.open_thread(
             kind=THREAD, place_code=place.code, place_path=place.path, state=State.DRAFT, year=to_local_date(now).year
         )
-        _move(writer, row, "lesson_begun")
+        _apply_lesson_transition(writer, row, "lesson_begun")
         idempotency.store_form_token_result(key, row.number)
     return row
 
 
-def version(row: Lesson) -> str:
+def compute_lesson_version(row: Lesson) -> str:
     """Return a fingerprint of a lesson's editable fields, to detect concurrent edits."""
     return compute_row_fingerprint(row, "title", "teacher", "text", "course_id")
 
 
-def save(*, number: str, words: Words, by: Viewer, now: datetime, based_on: str = "") -> None:
+def update_lesson_draft(*, number: str, words: LessonContent, by: Viewer, now: datetime, based_on: str = "") -> None:
     """Update a draft lesson; refuse if somebody else has changed it meanwhile."""
     with write_to_register(by=by, now=now) as writer:
-        row = draft(number, by)
-        if based_on and based_on != version(row):
+        row = lock_draft_for_editing(number, by)
+        if based_on and based_on != compute_lesson_version(row):
             raise Changed(_("您打开以后，有人改过这篇文章。您写的还在，请对照新的内容再保存一次。"))
-        _put(row, words)
+        _set_lesson_content(row, words)
         row.save()
         writer.update_thread(row.thread, title=row.title)
 
 
-def caption(*, number: str, data: bytes, by: Viewer) -> None:
+def set_lesson_captions(*, number: str, data: bytes, by: Viewer) -> None:
     """Store uploaded captions for a draft lesson's video, converted to WebVTT."""
     with transaction.atomic():
-        row = draft(number, by)
-        row.captions = captions.webvtt(data)
+        row = lock_draft_for_editing(number, by)
+        row.captions = captions.convert_to_webvtt(data)
         row.save()
 
 
-def forget_upload(row: Lesson) -> None:
+def discard_lesson_uploads(row: Lesson) -> None:
     """Delete a locked lesson's unfinished uploads, and their files after the commit."""
     for upload in Upload.objects.filter(lesson=row):
         transaction.on_commit(partial(film_parts.discard_upload_files, upload.uuid), robust=True)
         upload.delete()
 
 
-def _mute(row: Lesson) -> None:
+def _clear_recordings(row: Lesson) -> None:
     # Files go only after the commit, because a rollback could not bring them back.
-    transaction.on_commit(partial(remove_unused, row.film, row.sound), robust=True)
+    transaction.on_commit(partial(delete_unused_recordings, row.film, row.sound), robust=True)
     row.film = row.sound = row.captions = row.problem = ""
     row.shown.clear()
-    forget_upload(row)
+    discard_lesson_uploads(row)
 
 
-def mute(*, number: str, by: Viewer) -> None:
+def remove_draft_recordings(*, number: str, by: Viewer) -> None:
     """Remove the video, audio and captions from a draft lesson."""
     with transaction.atomic():
-        row = draft(number, by)
-        _mute(row)
+        row = lock_draft_for_editing(number, by)
+        _clear_recordings(row)
         row.save()
 
 
-def send(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()) -> None:
+def submit_lesson_for_review(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()) -> None:
     """Submit a lesson for review, naming the consenting residents who are recognisable in its recording."""
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by)
+        row = lock_lesson(number, by)
         waits = Upload.objects.filter(lesson=row).exists()
         require(not waits, _("录像或录音还没有传完、转好。请等一等，或者把它去掉。"))
         for person in shown:
@@ -170,50 +170,50 @@ def send(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()
                 record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
         row.shown.add(*shown)
         row.note = row.problem = ""
-        _move(writer, row, "lesson_sent")
+        _apply_lesson_transition(writer, row, "lesson_sent")
 
 
-def publish(*, number: str, by: Viewer, now: datetime) -> None:
+def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
     """Publish a reviewed lesson and queue the job that copies its recordings to the proxy."""
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by, PUBLISH)
+        row = lock_lesson(number, by, PUBLISH)
         require(by.ref not in row.writers.split(), _("这一课您写过，要请别人看过才能发布。"))
         row.published_at = row.published_at or now
-        _move(writer, row, "lesson_published", content=row.digest)
-        if films.public() and (row.film or row.sound):
+        _apply_lesson_transition(writer, row, "lesson_published", content=row.digest)
+        if films.get_proxy_folder() and (row.film or row.sound):
             jobs.enqueue_job(OFFER, by=by, now=now)
 
 
-def give_back(*, number: str, note: str, by: Viewer, now: datetime) -> None:
+def return_lesson_to_draft(*, number: str, note: str, by: Viewer, now: datetime) -> None:
     """Return a lesson under review, or a published one, to draft with a note."""
     require(note.strip(), _("请写明要改什么。"))
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by)
+        row = lock_lesson(number, by)
         if row.state == State.PUBLISHED:
             row.writers = by.ref  # it stays on her Today, and those who wrote it long ago may review it
         row.note = collapse_whitespace(note)
-        _move(writer, row, "lesson_returned")
-        transaction.on_commit(withdraw_unpublished, robust=True)
+        _apply_lesson_transition(writer, row, "lesson_returned")
+        transaction.on_commit(withdraw_unpublished_recordings, robust=True)
 
 
-def drop(*, number: str, by: Viewer, now: datetime) -> None:
+def discard_lesson_draft(*, number: str, by: Viewer, now: datetime) -> None:
     """Discard a draft lesson and its recordings."""
     with write_to_register(by=by, now=now) as writer:
-        row = take(number, by)
-        _mute(row)
-        _move(writer, row, "lesson_dropped")
+        row = lock_lesson(number, by)
+        _clear_recordings(row)
+        _apply_lesson_transition(writer, row, "lesson_dropped")
 
 
-def take_back(rows: QuerySet[Lesson], *, now: datetime) -> int:
+def withdraw_lesson_recordings(rows: QuerySet[Lesson], *, now: datetime) -> int:
     """Remove the recordings of lessons after a person in them withdrew consent; the texts stay."""
     numbers = list(rows.order_by("pk").values_list("thread__number", flat=True))
     for number in numbers:
         with write_to_register(by=SYSTEM, now=now) as writer:
-            row = take(number, SYSTEM)
-            _mute(row)
+            row = lock_lesson(number, SYSTEM)
+            _clear_recordings(row)
             row.save()
             if row.state == State.PUBLISHED:
-                _move(writer, row, "lesson_muted", content=row.digest)
+                _apply_lesson_transition(writer, row, "lesson_muted", content=row.digest)
     return len(numbers)
 
 
@@ -221,22 +221,22 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
     """Remove the lesson recordings that show a person who withdrew consent to photos."""
     if event.purpose == Purpose.PHOTO:
         rows = Lesson.objects.filter(shown__uuid=event.person)
-        take_back(rows.filter(thread__number=event.subject) if event.subject else rows, now=event.at)
+        withdraw_lesson_recordings(rows.filter(thread__number=event.subject) if event.subject else rows, now=event.at)
 
 
-def recordings(*, published: bool) -> set[str]:
+def list_recording_names(*, published: bool) -> set[str]:
     """Return the file names of the recordings of all lessons, or only of the published ones."""
     rows = Lesson.objects.filter(state=State.PUBLISHED) if published else Lesson.objects.all()
     return {name for both in rows.values_list("film", "sound") for name in both if name}
 
 
-def withdraw_unpublished() -> None:
+def withdraw_unpublished_recordings() -> None:
     """Remove from the proxy every recording that no published lesson uses."""
-    films.offer_only(recordings(published=True))
+    films.prune_proxy_folder(list_recording_names(published=True))
 
 
-def remove_unused(*names: str) -> None:
+def delete_unused_recordings(*names: str) -> None:
     """Delete the named recordings unless a lesson still uses them; the sweep deletes any that fail here."""
-    withdraw_unpublished()
-    for name in set(names) - recordings(published=False) - {""}:
-        storage.delete_file(films.get_name(name))
+    withdraw_unpublished_recordings()
+    for name in set(names) - list_recording_names(published=False) - {""}:
+        storage.delete_file(films.get_recording_storage_name(name))

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions.holding import ActivityTransaction
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import lists
 from mulin.core.gate import Viewer
 from mulin.core.records.days import start_of_day, to_local_date
@@ -17,42 +17,42 @@ from mulin.core.refusals import require
 from mulin.engines import sample
 
 
-def types_paper(activity: Activity, viewer: Viewer) -> bool:
+def may_enter_paper_sign_ups(activity: Activity, viewer: Viewer) -> bool:
     """Return whether the viewer is a signed-in worker who may run activities at the activity's place."""
-    return viewer.ref.startswith("login:") and viewer.can(VERB, activity.place_path)
+    return viewer.ref.startswith("login:") and viewer.can(RUN_PERMISSION, activity.place_path)
 
 
 def compute_signed_at(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
     announced = held.activity.thread.opened_at
-    require(types_paper(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
+    require(may_enter_paper_sign_ups(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
     require(announced < occasion.starts_at, _("这一场开始以后才发布，没有事先的报名。"))
     last = to_local_date(min(occasion.starts_at, held.writer.now))
     require(to_local_date(announced) <= day <= last, _("报名的日子要在活动发布以后、这一场开始以前，也不能在将来。"))
     return max(start_of_day(day), announced)
 
 
-def takes_paper(activity: Activity, viewer: Viewer, now: datetime) -> bool:
+def can_add_paper_to_draw(activity: Activity, viewer: Viewer, now: datetime) -> bool:
     """Return whether paper sign-ups that the viewer enters now still join the draw.
 
     They do until the end of the closing day, whose daily code decides the draw.
     """
     closed_today = activity.stage == Activity.Stage.CLOSED and activity.closed_on == to_local_date(now)
-    return closed_today and types_paper(activity, viewer)
+    return closed_today and may_enter_paper_sign_ups(activity, viewer)
 
 
-def join_draw(held: ActivityTransaction, codes: Collection[str]) -> None:
+def add_sign_ups_to_draw(held: ActivityTransaction, codes: Collection[str]) -> None:
     """Add new parties to a closed sign-up list before its draw.
 
     The list's new hash enters the register while the day's code is still unknown.
     """
     activity = held.activity
     rows = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
-    if not (takes_paper(activity, held.writer.by, held.writer.now) and rows.exists()):
+    if not (can_add_paper_to_draw(activity, held.writer.by, held.writer.now) and rows.exists()):
         return
-    losses = lists.losses(rows.values("person"))
+    losses = lists.count_lost_draws(rows.values("person"))
     for code, person in list(rows.filter(first=True).values_list("code", "person")):
         rows.filter(code=code).update(state=SignUp.State.ENTERED, slips=1 + losses.get(person or 0, 0))
-    tickets = lists.tickets(activity)
+    tickets = lists.list_lottery_tickets(activity)
     facts = {"codes": len(tickets), "people": sum(one.people for one in tickets), "places": activity.drawn_for}
     held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})

@@ -10,8 +10,8 @@ from datetime import datetime
 
 from django.urls import reverse
 
-from mulin.apps.culture.actions.holding import ActivityTransaction, spoken
-from mulin.apps.culture.actions.offers import about
+from mulin.apps.culture.actions.holding import ActivityTransaction, format_spoken_time
+from mulin.apps.culture.actions.offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.core.notifications import kinds, personal
 from mulin.core.notifications.kinds import MessageWording
@@ -21,7 +21,7 @@ from mulin.core.notifications.short_forms import ShortMessage, TemplateKind, for
 KIND = "culture.placed"
 
 
-def _word(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWording:
+def _build_placed_wording(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWording:
     drawn = activity.stage == Activity.Stage.DRAWN
     news = f"报名号{row.code}抽中了。" if drawn else "报名的都有名额，不用抽签。"
     if first is None:
@@ -29,39 +29,41 @@ def _word(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWor
             f"“{activity.title}”：{news}眼下没有要办的场次。", ShortMessage("有名额，眼下不办", title=activity.title)
         )
     place = f"{first.room.name if first.room else ''}{first.spot}"
-    text = f"“{activity.title}”：{news}请{spoken(first.starts_at)}到{place}。{'来不了请说一声。' if drawn else ''}"
+    text = f"“{activity.title}”：{news}请{format_spoken_time(first.starts_at)}到{place}。{'来不了请说一声。' if drawn else ''}"
     brief = f"有名额，{format_brief_time(first.starts_at)}到{place}"
     return MessageWording(
         text, ShortMessage(brief, TemplateKind.DATE, activity.title, "有名额了", first.starts_at, place=place)
     )
 
 
-def tell_placed(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
+def notify_of_places(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
     """Notify people that they have a place and when to come; send nothing after the last date."""
     first = held.list_upcoming_occasions().select_related("room").order_by("starts_at").first()
     link, notes = reverse("culture:activity", args=[held.activity.number]), []
     for row in rows:
         if row.person and first:
-            wording = _word(held.activity, row, first)
+            wording = _build_placed_wording(held.activity, row, first)
             notes.append(
-                personal.PersonalNote(row.person, about(row), wording.text, kind=KIND, short=wording.short, link=link)
+                personal.PersonalNote(
+                    row.person, format_sign_up_reference(row), wording.text, kind=KIND, short=wording.short, link=link
+                )
             )
     personal.queue_personal_notes(notes, now=held.writer.now)
 
 
-def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+def _reword_placed_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     placed = SignUp.objects.filter(person__in={one.person_id for one in messages}, state=SignUp.State.IN)
-    rows = {about(row): row for row in placed.select_related("activity")}
+    rows = {format_sign_up_reference(row): row for row in placed.select_related("activity")}
     ahead = Occasion.objects.filter(activity__in={row.activity_id for row in rows.values()}, ends_at__gt=now)
     # The last one written wins: the nearest date that takes place, or else a cancelled one, which may be put back.
     dates = {one.activity_id: one for one in ahead.select_related("room").order_by("-cancelled", "-starts_at")}
     worded: dict[int, MessageWording | None] = dict.fromkeys(one.pk for one in messages)
     for message in messages:
         if (row := rows.get(message.about)) and (first := dates.get(row.activity_id)):
-            worded[message.pk] = _word(row.activity, row, None if first.cancelled else first)
+            worded[message.pk] = _build_placed_wording(row.activity, row, None if first.cancelled else first)
     return worded
 
 
-def register() -> None:
+def register_placed_notifications() -> None:
     """Register the notification of a place so that it is reworded on delivery."""
-    kinds.register(kinds.NotificationKind(KIND, reword=_reword))
+    kinds.register(kinds.NotificationKind(KIND, reword=_reword_placed_messages))

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import offers
 from mulin.apps.culture.actions.holding import CANCELLED, ActivityTransaction, activity_transaction
-from mulin.apps.culture.actions.placed_notices import tell_placed
+from mulin.apps.culture.actions.placed_notices import notify_of_places
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import lists
 from mulin.core.gate import SYSTEM, Viewer
@@ -23,55 +23,55 @@ from mulin.core.refusals import require
 from mulin.engines import sample
 
 Stage, State = Activity.Stage, SignUp.State
-about = offers.about
+about = offers.format_sign_up_reference
 
 
-def _set(rows: Sequence[SignUp], **values: object) -> None:
+def _update_sign_ups(rows: Sequence[SignUp], **values: object) -> None:
     SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(**values)
 
 
-def _close(held: ActivityTransaction) -> None:
+def _close_sign_up_list(held: ActivityTransaction) -> None:
     """Close the sign-up list and write its hash to the register.
 
     The hash enters the register today, so today's code cannot be known before the list is fixed.
     """
     activity, today = held.activity, to_local_date(held.writer.now)
     rows = list(activity.sign_ups.filter(state=State.ENTERED).select_related("person").order_by("pk"))
-    losses = lists.losses(activity.sign_ups.filter(state=State.ENTERED).values("person"))
+    losses = lists.count_lost_draws(activity.sign_ups.filter(state=State.ENTERED).values("person"))
     by_slips: dict[int, list[SignUp]] = {}
-    for party in lists.parties(rows):
+    for party in lists.group_into_parties(rows):
         # A party gets one ticket, plus one for each lost draw that counts for its first person.
         by_slips.setdefault(1 + losses.get(party[0].person_id or 0, 0), []).extend(party)
     for slips, some in by_slips.items():
-        _set(some, slips=slips)
-    tickets = lists.tickets(activity)
+        _update_sign_ups(some, slips=slips)
+    tickets = lists.list_lottery_tickets(activity)
     activity.closed_on, activity.drawn_for = today, (activity.places or 0) - activity.kept
     pending = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()  # they may still join today
     activity.stage = Stage.FITS if len(rows) + pending <= activity.drawn_for else Stage.CLOSED
     facts = {"codes": len(tickets), "people": len(rows), "places": activity.drawn_for}
     held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
     if activity.stage == Stage.FITS:
-        _set(rows, state=State.IN)
-        tell_placed(held, rows)
+        _update_sign_ups(rows, state=State.IN)
+        notify_of_places(held, rows)
 
 
-def _draw(held: ActivityTransaction, day: Day) -> None:
+def _draw_places(held: ActivityTransaction, day: Day) -> None:
     activity = held.activity
     activity.stage, activity.day_code = Stage.DRAWN, day.code
-    lots = lists.drawn(activity, lists.tickets(activity))
+    lots = lists.compute_draw(activity, lists.list_lottery_tickets(activity))
     turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
     rows = list(activity.sign_ups.filter(slips__gt=0).select_related("person"))
     there = [row for row in rows if row.state == State.ENTERED]
     for row in rows:
         row.rank = turns[row.code][0]
     SignUp.objects.bulk_update(rows, ["rank"], batch_size=500)
-    _set([row for row in there if turns[row.code][1]], state=State.IN)
-    _set([row for row in there if not turns[row.code][1]], state=State.WAITING, lost=True)
+    _update_sign_ups([row for row in there if turns[row.code][1]], state=State.IN)
+    _update_sign_ups([row for row in there if not turns[row.code][1]], state=State.WAITING, lost=True)
     placed = sum(lot.ticket.people for lot in lots if lot.placed)
     facts = {"day": day.date.isoformat(), "code": day.code, "in": placed, "waiting": len(rows) - placed}
     held.writer.add_entry(activity.thread, "places_drawn", facts)
     won = [row for row in there if turns[row.code][1]]
-    tell_placed(held, won)
+    notify_of_places(held, won)
     lost = "这次没有抽中。有人退出会通知您；下次报名，您多一支签。"
     short = ShortMessage("没有抽中，有人退出会通知您", title=activity.title)
     notes = [
@@ -82,7 +82,7 @@ def _draw(held: ActivityTransaction, day: Day) -> None:
     personal.queue_personal_notes(notes, now=held.writer.now)
 
 
-def catch_up(held: ActivityTransaction) -> None:
+def advance_lottery(held: ActivityTransaction) -> None:
     """Close the list, draw places and make offers as they fall due, as the system whoever the actor is."""
     activity, now = held.activity, held.writer.now
     if activity.places is None:
@@ -91,35 +91,35 @@ def catch_up(held: ActivityTransaction) -> None:
         own, look_at = ActivityTransaction(writer, activity), None
         if activity.thread.state != CANCELLED:
             if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
-                _close(own)
-            if activity.stage == Stage.CLOSED and (day := lists.closing_day(activity)):
-                _draw(own, day)
+                _close_sign_up_list(own)
+            if activity.stage == Stage.CLOSED and (day := lists.find_sealed_closing_day(activity)):
+                _draw_places(own, day)
             if activity.stage == Stage.OPEN:
                 look_at = activity.closes_at
             elif activity.stage == Stage.CLOSED:
                 look_at = end_of_day(activity.closed_on or to_local_date(now))
             else:
-                look_at = offers.pass_on(own)
+                look_at = offers.advance_waiting_list(own)
         else:
-            offers.take_back_all(own)
+            offers.withdraw_all_offers(own)
         activity.look_at = look_at
         activity.save(update_fields=["stage", "closed_on", "drawn_for", "day_code", "look_at"])
 
 
-def advance(*, now: datetime) -> None:
+def advance_due_lotteries(*, now: datetime) -> None:
     """Close, draw and offer places for every activity that is due; the periodic tick calls this."""
     for number in list(Activity.objects.filter(look_at__lte=now).values_list("thread__number", flat=True)):
         with activity_transaction(number, by=SYSTEM, now=now) as held:
-            catch_up(held)
+            advance_lottery(held)
 
 
-def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = "") -> None:
+def change_place_counts(*, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Change an activity's total and reserved places; after sign-up closes, public places may only increase."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
         activity = held.activity
-        catch_up(held)
+        advance_lottery(held)
         require(activity.places, _("这个活动不限名额。"))
         require(0 <= kept < places, _("留出的名额要比总名额少。"))
         used = activity.sign_ups.filter(kept=True, state=State.IN).count()
@@ -132,10 +132,10 @@ def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, ke
         activity.places, activity.kept = places, kept
         activity.save(update_fields=["places", "kept"])
         held.writer.add_entry(activity.thread, "places_changed", {"places": places, "kept": kept})
-        catch_up(held)
+        advance_lottery(held)
 
 
-def posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_draw_posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the result of the draw has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         activity = held.activity

@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture import policies
 from mulin.apps.culture.actions import dates
 from mulin.apps.culture.actions.date_notices import announce_leader
-from mulin.apps.culture.actions.dates import When
-from mulin.apps.culture.actions.enrolling import find_person
+from mulin.apps.culture.actions.dates import OccasionPlan
+from mulin.apps.culture.actions.enrolling import get_or_create_participant
 from mulin.apps.culture.actions.holding import (
     CANCELLED,
     PLANNED,
@@ -21,10 +21,10 @@ from mulin.apps.culture.actions.holding import (
     THREAD,
     ActivityTransaction,
     activity_transaction,
-    name_leader_vacancy,
+    format_leader_vacancy_key,
 )
 from mulin.apps.culture.models import Activity, Occasion
-from mulin.apps.culture.queries.activities import family
+from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.apps.culture.rules import kinds, window
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import queries as groups
@@ -40,13 +40,22 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import format_chain_timestamp, write_to_register
 from mulin.core.refusals import require
 
-__all__ = ["Seats", "When", "Words", "announce", "book", "counter", "describe", "report"]
+__all__ = [
+    "ActivityDescription",
+    "OccasionPlan",
+    "PlaceSettings",
+    "announce_activity",
+    "record_activity_money",
+    "report_activity_outcome",
+    "reverse_activity_money",
+    "update_activity",
+]
 
-LONGEST = 2000
+MAX_TEXT_LENGTH = 2000
 
 
 @dataclass(frozen=True)
-class Words:
+class ActivityDescription:
     """An activity's public description; `hoped` is the expected attendance, summed over all occasions."""
 
     title: str
@@ -60,14 +69,14 @@ class Words:
         """Validate the texts and set them on the activity, without saving."""
         activity.title, activity.text = (
             clean_required_line(self.title, 60, _("请写活动的名字。")),
-            clean_long_text(self.text, LONGEST),
+            clean_long_text(self.text, MAX_TEXT_LENGTH),
         )
         activity.needs, activity.rain_plan = clean_long_text(self.needs, 200), clean_long_text(self.rain_plan, 200)
         activity.hope, activity.hoped = clean_long_text(self.hope, 200), self.hoped
 
 
 @dataclass(frozen=True)
-class Seats:
+class PlaceSettings:
     """The settings for allotting an activity's places; omitted values follow from the room and first day."""
 
     places: int | None = None
@@ -76,46 +85,46 @@ class Seats:
     words: str = ""
 
 
-def _open_window(activity: Activity, seats: Seats, when: Sequence[When], now: datetime) -> None:
+def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequence[OccasionPlan], now: datetime) -> None:
     if not activity.traits.signs_up:
-        require(seats == Seats(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
+        require(seats == PlaceSettings(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
         return
     first = min(one.starts for one in when)
-    closes_at = seats.closes_at or window.usual_end(first, now)
+    closes_at = seats.closes_at or window.compute_default_deadline(first, now)
     room = min((one.room.capacity for one in when if one.room and one.room.capacity), default=None)
     places = seats.places or (room if closes_at else None)
     if places is None:
-        require(seats == Seats(), _("请写一共多少个名额。"))
+        require(seats == PlaceSettings(), _("请写一共多少个名额。"))
         return
     require(0 <= seats.kept < places, _("留出的名额要比总名额少。"))
     require(closes_at, _("限名额的活动要留出报名和抽签的时间，最晚在头一次的前一天截止。"))
     assert closes_at is not None  # noqa: S101 - just insisted on
     require(closes_at >= now + timedelta(hours=1), _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
-    activity.places, activity.kept, activity.words = places, seats.kept, window.sentence(seats.words)
+    activity.places, activity.kept, activity.words = places, seats.kept, window.normalize_draw_phrase(seats.words)
     activity.stage, activity.closes_at, activity.look_at = Activity.Stage.OPEN, closes_at, closes_at
 
 
 def _may_announce(by: Viewer, place: Place, group: Group | None, parent: Activity | None, now: datetime) -> bool:
     if parent:
-        return policies.runs(by, parent, to_local_date(now))
-    if by.ref == SYSTEM.ref or by.can(policies.VERB, place.path):
+        return policies.may_run_activity(by, parent, to_local_date(now))
+    if by.ref == SYSTEM.ref or by.can(policies.RUN_PERMISSION, place.path):
         return True
     at_home = group is not None and get_community_path(group.place_path) == place.path
     return at_home and group is not None and groups.may_manage_group(by, group, to_local_date(now))
 
 
-def announce(
+def announce_activity(
     *,
     kind: str,
-    words: Words,
+    words: ActivityDescription,
     place: Place,
-    when: Sequence[When],
+    when: Sequence[OccasionPlan],
     by: Viewer,
     now: datetime,
     group: Group | None = None,
     leader: Person | GuestDetails | None = None,
     parent: Activity | None = None,
-    seats: Seats | None = None,
+    seats: PlaceSettings | None = None,
     key: str = "",
 ) -> Activity:
     """Create and publish an activity with all its dates.
@@ -137,7 +146,7 @@ def announce(
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Activity.objects.select_related("thread").get(thread__number=earlier)
-        _open_window(activity, seats or Seats(), when, now)
+        _open_sign_up_period(activity, seats or PlaceSettings(), when, now)
         activity.thread = writer.open_thread(
             kind=THREAD,
             place_code=place.code,
@@ -148,7 +157,7 @@ def announce(
             public=True,
             holder=group.name if group else "",
         )
-        activity.leader = find_person(leader, place.path, now) if leader else None
+        activity.leader = get_or_create_participant(leader, place.path, now) if leader else None
         activity.save()
         facts = {
             "kind": kind,
@@ -158,15 +167,21 @@ def announce(
             "kept": activity.kept,
             "closes": format_chain_timestamp(activity.closes_at) if activity.closes_at else "",
             "words": activity.words,
-            "occasions": dates.put_down(ActivityTransaction(writer, activity), when, first=1),
+            "occasions": dates.create_occasions(ActivityTransaction(writer, activity), when, first=1),
         }
         writer.add_entry(activity.thread, "activity_announced", facts)
         idempotency.store_form_token_result(key, activity.number)
     return activity
 
 
-def describe(
-    *, number: str, words: Words, leader: Person | GuestDetails | None, by: Viewer, now: datetime, key: str = ""
+def update_activity(
+    *,
+    number: str,
+    words: ActivityDescription,
+    leader: Person | GuestDetails | None,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
 ) -> None:
     """Update an activity's description and leader; its goals are fixed once attendance has been recorded."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
@@ -174,12 +189,12 @@ def describe(
             return
         activity = held.activity
         if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
-            counted = Occasion.objects.filter(family(activity), rolled_at__isnull=False)
+            counted = Occasion.objects.filter(build_occasions_filter(activity), rolled_at__isnull=False)
             require(not counted.exists(), _("已经点过名了，事先的打算不能再改。有话请写在“办得怎么样”里。"))
         title, before = activity.title, activity.leader
         words.copy_to_activity(activity)
-        activity.leader = find_person(leader, activity.place_path, now) if leader else None
-        succeeds = leader is not None and fill_vacancy(name_leader_vacancy(activity))
+        activity.leader = get_or_create_participant(leader, activity.place_path, now) if leader else None
+        succeeds = leader is not None and fill_vacancy(format_leader_vacancy_key(activity))
         activity.save()
         # by name: a guest without a telephone gets a new record whenever she is typed
         if succeeds or (before and before.name != (activity.leader.name if activity.leader else "")):
@@ -188,29 +203,31 @@ def describe(
         held.writer.add_entry(activity.thread, "activity_described", {"hoped": activity.hoped})
 
 
-def report(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
+def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Store the written outcome of a finished activity; the figures shown beside it are computed."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
         activity = held.activity
-        coming = Occasion.objects.filter(family(activity), cancelled=False, ends_at__gt=now)
+        coming = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now)
         require(not coming.exists(), _("还有没办完的场次，办完了再写。"))
-        activity.outcome = clean_long_text(outcome, LONGEST)
+        activity.outcome = clean_long_text(outcome, MAX_TEXT_LENGTH)
         require(activity.outcome, _("请写内容。"))
         activity.save(update_fields=["outcome"])
         held.writer.update_thread(activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED)
         held.writer.add_entry(activity.thread, "activity_reported", {})
 
 
-def book(*, number: str, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = "") -> None:
+def record_activity_money(
+    *, number: str, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record an activity's planned or actual income and spending."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             money.record_money_lines(held.activity.thread, sums, by=by, now=now)
 
 
-def counter(*, number: str, uuid: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def reverse_activity_money(*, number: str, uuid: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel a wrong line of an activity's money with a reversing line."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:

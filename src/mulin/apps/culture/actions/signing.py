@@ -14,11 +14,16 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import offers, paper_sign_ups, places
-from mulin.apps.culture.actions.date_notices import drop_unconcerned
-from mulin.apps.culture.actions.enrolling import Who, claim_row, find_companion, find_person
-from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, spoken
+from mulin.apps.culture.actions.date_notices import drop_date_notices_for_leavers
+from mulin.apps.culture.actions.enrolling import (
+    Participant,
+    get_or_create_participant,
+    link_sign_up_to_resident,
+    resolve_companion,
+)
+from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, format_spoken_time
 from mulin.apps.culture.models import Activity, SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import lists
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules.window import LARGEST_PARTY
@@ -32,19 +37,22 @@ from mulin.core.refusals import Refusal, require
 Stage, State = Activity.Stage, SignUp.State
 
 
-def _acts_for(held: ActivityTransaction, person: Person | None) -> bool:
+def _may_act_for(held: ActivityTransaction, person: Person | None) -> bool:
     """Return whether the actor is the person, a worker for the person's home, or runs the activity."""
     by = held.writer.by
     return (
-        bool(person and (str(person.uuid) == by.person or by.can(VERB, person.place_path))) or held.actor_is_organiser
+        bool(person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)))
+        or held.actor_is_organiser
     )
 
 
-def _row(held: ActivityTransaction, who: Who, comes_with: Person | None = None, **more: object) -> SignUp:
+def _build_sign_up(
+    held: ActivityTransaction, who: Participant, comes_with: Person | None = None, **more: object
+) -> SignUp:
     if comes_with is not None:
-        person, name = find_companion(who, comes_with, held.writer.now)
+        person, name = resolve_companion(who, comes_with, held.writer.now)
     else:
-        person = find_person(who, held.activity.place_path, held.writer.now)
+        person = get_or_create_participant(who, held.activity.place_path, held.writer.now)
         name = "" if isinstance(who, Person) else person.name
     if person.left_on:
         raise Refusal(_("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
@@ -54,7 +62,7 @@ def _row(held: ActivityTransaction, who: Who, comes_with: Person | None = None, 
     )
 
 
-def pick_code(taken: Collection[str]) -> str:
+def pick_sign_up_code(taken: Collection[str]) -> str:
     """Return a random sign-up code that is not yet taken."""
     least = 1000 if len(taken) < 3000 else 100_000
     while (code := str(least + secrets.randbelow(9 * least))) in taken:
@@ -62,7 +70,7 @@ def pick_code(taken: Collection[str]) -> str:
     return code
 
 
-class _List:
+class _SignUpRoster:
     """The people on an activity's or shift's list, kept in memory to refuse duplicates as more are added."""
 
     def __init__(self, held: ActivityTransaction, occasion: int | None = None) -> None:
@@ -96,7 +104,7 @@ class _List:
 
         Two residents of one name are two people; a guest may be anybody of that name.
         """
-        code = pick_code(self.codes)
+        code = pick_sign_up_code(self.codes)
         self.codes.add(code)
         for index, row in enumerate(party):
             said, alike = {"name": row.who}, self.names.get(build_name_key(row.who), set())
@@ -108,7 +116,7 @@ class _List:
         return code
 
 
-def _state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
+def _choose_party_state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of a new party of `size` people, with `taken` people already on the list."""
     activity, said = held.activity, {"size": size}
     seats = (
@@ -128,10 +136,10 @@ def _state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> s
         return State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
-    return State.IN if activity.stage != Stage.CLOSED and size <= lists.free(activity) else State.WAITING
+    return State.IN if activity.stage != Stage.CLOSED and size <= lists.count_free_places(activity) else State.WAITING
 
 
-def _is_near(row: SignUp, by: Viewer) -> bool:
+def _is_actor_or_household(row: SignUp, by: Viewer) -> bool:
     """Return whether a sign-up is for the actor or a member of the actor's household.
 
     Names are compared too, because staff logins are seldom tied to a resident.
@@ -144,10 +152,10 @@ def _is_near(row: SignUp, by: Viewer) -> bool:
     return str(row.person.uuid) == by.person or household.exists()
 
 
-def sign_up_all(
+def sign_up_parties(
     *,
     number: str,
-    parties: Sequence[Sequence[Who]],
+    parties: Sequence[Sequence[Participant]],
     by: Viewer,
     now: datetime,
     kept: bool = False,
@@ -167,10 +175,10 @@ def sign_up_all(
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         for party in parties:
-            if not party or not _acts_for(held, party[0] if isinstance(party[0], Person) else None):
+            if not party or not _may_act_for(held, party[0] if isinstance(party[0], Person) else None):
                 raise Http404
         if (kept and not held.actor_is_organiser) or (
-            (namesake or same) and not (by.can_somewhere(VERB) or held.actor_is_organiser)
+            (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or held.actor_is_organiser)
         ):
             raise Http404
         if held.earlier_result is not None:
@@ -178,22 +186,27 @@ def sign_up_all(
         require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
         require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
-        places.catch_up(held)
-        listed, codes, entered, named, claimed = _List(held), [], [], [], set()
+        places.advance_lottery(held)
+        listed, codes, entered, named, claimed = _SignUpRoster(held), [], [], [], set()
         for party in parties:
             alone = party[0] if len(party) == 1 and isinstance(party[0], Person) and not (namesake or kept) else None
-            if alone and listed.has_unlinked_namesake(alone) and (code := claim_row(held, alone, said=same)):
+            if (
+                alone
+                and listed.has_unlinked_namesake(alone)
+                and (code := link_sign_up_to_resident(held, alone, said=same))
+            ):
                 codes.append(code)
                 claimed.add(code)
                 listed.people.add(alone.pk)
                 continue
-            state = _state(held, len(party), listed.size, kept=kept)
-            rows = [_row(held, party[0], state=state, kept=kept)]
-            rows += [_row(held, who, rows[0].person, state=state, kept=kept) for who in party[1:]]
+            state = _choose_party_state(held, len(party), listed.size, kept=kept)
+            rows = [_build_sign_up(held, party[0], state=state, kept=kept)]
+            rows += [_build_sign_up(held, who, rows[0].person, state=state, kept=kept) for who in party[1:]]
             named += [row for row in rows[1:] if row.name and row.is_resident]
             codes.append(listed.add_party(rows, namesake=namesake))
             require(
-                not (kept and any(_is_near(row, by) for row in rows)), _("留出的名额不能给自己和家里人，请别人来办。")
+                not (kept and any(_is_actor_or_household(row, by) for row in rows)),
+                _("留出的名额不能给自己和家里人，请别人来办。"),
             )
             if state == State.ENTERED:
                 entered += rows
@@ -203,21 +216,23 @@ def sign_up_all(
         text = "有亲友替您报了名，报名号%s。不去的话，请告诉社区。"
         held.notify_people((row.person, places.about(row), text % row.code) for row in named)
         if on_paper:
-            paper_sign_ups.join_draw(held, [code for code in codes if code not in claimed])
+            paper_sign_ups.add_sign_ups_to_draw(held, [code for code in codes if code not in claimed])
         held.store_result(" ".join(codes[:20]))
     return codes
 
 
-def sign_up(*, number: str, party: Sequence[Who], by: Viewer, now: datetime, key: str = "", **more: bool) -> str:
+def sign_up_party(
+    *, number: str, party: Sequence[Participant], by: Viewer, now: datetime, key: str = "", **more: bool
+) -> str:
     """Sign up one person or party, at the counter or online, and return the sign-up code."""
-    return sign_up_all(number=number, parties=[party], by=by, now=now, key=key, **more)[0]
+    return sign_up_parties(number=number, parties=[party], by=by, now=now, key=key, **more)[0]
 
 
-def help_at(
+def sign_up_helpers(
     *,
     number: str,
     order: int,
-    people: Sequence[Who],
+    people: Sequence[Participant],
     by: Viewer,
     now: datetime,
     key: str = "",
@@ -229,20 +244,20 @@ def help_at(
     sign-up afterwards gives its day as `signed_on`.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        if not all(_acts_for(held, who if isinstance(who, Person) else None) for who in people):
+        if not all(_may_act_for(held, who if isinstance(who, Person) else None) for who in people):
             raise Http404
         if held.earlier_result is not None:
             return held.earlier_result.split()
         occasion = held.get_occasion(order)
         require(not occasion.cancelled, _("这一场取消了。"))
         require(signed_on or now < occasion.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
-        listed = _List(held, occasion.pk)
+        listed = _SignUpRoster(held, occasion.pk)
         gap = occasion.helpers_wanted - listed.size
-        rows = [_row(held, who, state=State.IN, occasion=occasion) for who in people]
+        rows = [_build_sign_up(held, who, state=State.IN, occasion=occasion) for who in people]
         if signed_on:
             signed_at = paper_sign_ups.compute_signed_at(held, occasion, signed_on)
             for row in rows:
-                require(not _is_near(row, by), _("自己和家里人的报名，要请同事来补录。"))
+                require(not _is_actor_or_household(row, by), _("自己和家里人的报名，要请同事来补录。"))
                 row.signed_at = signed_at
         codes = [listed.add_party([row]) for row in rows]
         require(len(rows) <= gap, _("这一场的帮手已经够了，谢谢您。请看看别的场次。"))
@@ -258,19 +273,19 @@ def help_at(
     return codes
 
 
-def _party(held: ActivityTransaction, code: str) -> list[SignUp]:
+def _list_party_or_404(held: ActivityTransaction, code: str) -> list[SignUp]:
     """Return the active sign-ups with this code; raise 404 unless the actor may act for one of the party."""
     rows = list(held.activity.sign_ups.filter(code=code).select_related("person", "occasion").order_by("pk"))
-    if not any(_acts_for(held, row.person) for row in rows):
+    if not any(_may_act_for(held, row.person) for row in rows):
         raise Http404
     return [row for row in rows if row.state in ACTIVE]
 
 
-def accept(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
+def accept_offered_place(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept a place that was offered from the waiting list."""
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        places.catch_up(held)
-        rows = _party(held, code)
+        places.advance_lottery(held)
+        rows = _list_party_or_404(held, code)
         rows = [row for row in rows if row.state == State.OFFERED] or rows  # one of a party may have waited alone
         if held.is_replay or (rows and rows[0].state == State.IN):
             return
@@ -280,37 +295,37 @@ def accept(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") 
         require(rows[0].state == State.OFFERED, _("还没有轮到这个报名号。"))
         SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(state=State.IN, lost=False, untold=False)
         personal.withdraw_pending_notes([places.about(row) for row in rows], now=now)
-        places.catch_up(held)
+        places.advance_lottery(held)
 
 
-def _leave(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
+def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
     activity, now, first = held.activity, held.writer.now, going[0]
     SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
     personal.withdraw_pending_notes([places.about(row) for row in going], now=now)
-    drop_unconcerned(held, [row.person for row in going])
+    drop_date_notices_for_leavers(held, [row.person for row in going])
     if first.occasion:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
         if leader != first.person:
-            text = f"{spoken(first.occasion.starts_at)}的一场，有一位帮手来不了，又缺人了。"
+            text = f"{format_spoken_time(first.occasion.starts_at)}的一场，有一位帮手来不了，又缺人了。"
             held.notify_people([(leader, activity.number, text)])
     by = held.writer.by
-    asked = by.ref == SYSTEM.ref or by.can_somewhere(VERB)  # at the counter the first is there herself
+    asked = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)  # at the counter the first is there herself
     held.notify_people(
         (row.person, places.about(row), f"报名号{row.code}退掉了。") for row in (going[1:] if asked else going)
     )
-    places.catch_up(held)
+    places.advance_lottery(held)
 
 
-def give_back(*, number: str, code: str, by: Viewer, now: datetime, only: str = "", key: str = "") -> None:
+def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: str = "", key: str = "") -> None:
     """Cancel a party's sign-up for an activity or shift.
 
     `only` is the UUID of a single row to cancel. A member other than the first can cancel only her own row.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        places.catch_up(held)
-        rows = _party(held, code)
-        if rows and not _acts_for(held, rows[0].person):
-            rows = [row for row in rows if _acts_for(held, row.person)]
+        places.advance_lottery(held)
+        rows = _list_party_or_404(held, code)
+        if rows and not _may_act_for(held, rows[0].person):
+            rows = [row for row in rows if _may_act_for(held, row.person)]
         rows = [row for row in rows if not only or str(row.uuid) == only]
         if held.is_replay or not rows:
             return
@@ -319,13 +334,13 @@ def give_back(*, number: str, code: str, by: Viewer, now: datetime, only: str = 
             shift.ends_at <= now or rows[0].presences.exists() if shift else not held.list_upcoming_occasions().exists()
         )
         require(not over, _("已经办过了，不用再退。"))
-        _leave(held, rows)
+        _cancel_sign_ups(held, rows)
 
 
-def let_go(person: Person, *, now: datetime) -> None:
+def cancel_future_signups(person: Person, *, now: datetime) -> None:
     """Cancel all of a person's sign-ups for activities and shifts that are still to come."""
     coming = Q(occasion__ends_at__gt=now) | Q(occasion=None, activity__occasions__ends_at__gt=now)
     hers = SignUp.objects.filter(coming, person=person, state__in=ACTIVE).distinct()
     for row in hers.select_related("activity__thread", "occasion", "person").order_by("activity", "pk"):
         with activity_transaction(row.activity.number, by=SYSTEM, now=now) as held:
-            _leave(held, [row])
+            _cancel_sign_ups(held, [row])

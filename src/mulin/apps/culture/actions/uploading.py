@@ -23,35 +23,37 @@ from mulin.core.records.locking import lock_row
 from mulin.core.refusals import require
 
 CONVERT = "culture.convert"
-GIGABYTES = 4
-PIECE = 2 * 2**20  # what a browser sends at once: little is lost when a phone's connection breaks
-SPARE = 2**30  # a film never takes the last of the disk from the database
-WAITS = timedelta(days=7)
+MAX_GIGABYTES = 4
+CHUNK_BYTES = 2 * 2**20  # what a browser sends at once: little is lost when a phone's connection breaks
+SPARE_DISK_BYTES = 2**30  # a film never takes the last of the disk from the database
+UPLOAD_EXPIRY = timedelta(days=7)
 Problem = Lesson.Problem
 
 
-def receive(*, number: str, size: int, mark: str, offset: int, data: Iterable[bytes], by: Viewer, now: datetime) -> int:
+def receive_upload_chunk(
+    *, number: str, size: int, mark: str, offset: int, data: Iterable[bytes], by: Viewer, now: datetime
+) -> int:
     """Append a chunk to an upload; return the bytes received so far, which is where the sender resumes.
 
     A chunk is added only if it begins where the file ends, so a repeated or empty chunk changes nothing.
     The first chunk of another file replaces the unfinished upload.
     """
     require(size > 0, _("这个文件是空的。"))
-    require(size <= GIGABYTES * 2**30, _("文件太大了，最多 %(n)s GB。请分成几课。") % {"n": GIGABYTES})
+    require(size <= MAX_GIGABYTES * 2**30, _("文件太大了，最多 %(n)s GB。请分成几课。") % {"n": MAX_GIGABYTES})
     pieces = iter(data)
     first = next(pieces, b"")
     with transaction.atomic():
-        lesson = lessons.draft(number, by)
+        lesson = lessons.lock_draft_for_editing(number, by)
         upload = Upload.objects.filter(lesson=lesson, size=size, mark=mark).first()
         if upload is None:
             if offset or not first:
                 return 0
-            upload = _begin(lesson, size, mark, first, now)
+            upload = _start_upload(lesson, size, mark, first, now)
         if upload.whole:
             return size
-        if first and offset == film_parts.count_received(upload.uuid):
+        if first and offset == film_parts.count_received_bytes(upload.uuid):
             film_parts.append_chunks(upload.uuid, chain([first], pieces), offset=offset, size=size)
-        have = film_parts.count_received(upload.uuid)
+        have = film_parts.count_received_bytes(upload.uuid)
         upload.whole, upload.touched_at = have == size, now
         upload.save()
         lesson.save()
@@ -60,22 +62,22 @@ def receive(*, number: str, size: int, mark: str, offset: int, data: Iterable[by
     return have
 
 
-def _begin(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
+def _start_upload(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
     kind = recordings.detect_container_format(head)
     require(kind, _("这不是录像，也不是录音。请另选一个文件。"))
     require(kind != recordings.OTHER or ffmpeg.is_ffmpeg_installed(), Problem.FORMAT.label)
-    require(film_parts.count_free_bytes() > 3 * size + SPARE, _("磁盘上放不下这个文件。请告诉管系统的人。"))
-    lessons.forget_upload(lesson)
+    require(film_parts.count_free_bytes() > 3 * size + SPARE_DISK_BYTES, _("磁盘上放不下这个文件。请告诉管系统的人。"))
+    lessons.discard_lesson_uploads(lesson)
     lesson.problem = ""
     return Upload.objects.create(lesson=lesson, size=size, mark=mark, touched_at=now)
 
 
-def _as_it_is(source: Path) -> dict[str, str]:
+def _store_without_conversion(source: Path) -> dict[str, str]:
     """Store a playable upload without ffmpeg; return the lesson's new field values, or the problem found."""
     with source.open("r+b") as file:
         kind = recordings.detect_container_format(file.read(16))
         if kind == recordings.MP3:
-            return {"sound": films.keep(source, "mp3")}
+            return {"sound": films.store_recording(source, "mp3")}
         found = (
             recordings.read_mp4_codecs(file)
             if kind == recordings.MP4
@@ -86,41 +88,41 @@ def _as_it_is(source: Path) -> dict[str, str]:
         if not found.film & recordings.PLAYABLE or (found.sound and b"mp4a" not in found.sound):
             return {"problem": Problem.FORMAT}
         recordings.blank_mp4_metadata(file)
-    return {"film": films.keep(source, "mp4")}
+    return {"film": films.store_recording(source, "mp4")}
 
 
-def _has_picture(path: Path) -> bool:
+def _has_video_track(path: Path) -> bool:
     with path.open("rb") as file:
         return bool(recordings.read_mp4_codecs(file).film)
 
 
-def _converted(upload: Upload, step: int) -> dict[str, str] | None:
+def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
     """Run one ffmpeg step of an upload: a video segment, the audio, or the final join.
 
     The last step returns the lesson's new field values; the others return None.
     """
-    part = partial(film_parts.get_path, upload.uuid)
-    found = ffmpeg.look(part())
+    part = partial(film_parts.get_part_path, upload.uuid)
+    found = ffmpeg.probe_recording(part())
     upload.done, upload.steps = step + 1, found.spans + 2
     if step < found.spans:
-        ffmpeg.picture(part(), part(str(step)), step, last=step == found.spans - 1)
+        ffmpeg.convert_video_segment(part(), part(str(step)), step, last=step == found.spans - 1)
         film_parts.store_step_result(upload.uuid, str(step))
         return None
     if step == found.spans:
         if found.sound:
-            ffmpeg.sound(part(), part("sound"))
+            ffmpeg.convert_audio_to_mp3(part(), part("sound"))
             film_parts.store_step_result(upload.uuid, "sound")
         return None
     fetch = partial(film_parts.fetch_step_result, upload.uuid)
-    got = {"sound": films.keep(fetch("sound"), "mp3")} if found.sound else {}
-    if spans := [part(str(one)) for one in range(found.spans) if _has_picture(fetch(str(one)))]:
+    got = {"sound": films.store_recording(fetch("sound"), "mp3")} if found.sound else {}
+    if spans := [part(str(one)) for one in range(found.spans) if _has_video_track(fetch(str(one)))]:
         part("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
-        ffmpeg.join(spans, part(), part("list"), part("film"))
-        got["film"] = films.keep(part("film"), "mp4")
+        ffmpeg.join_video_segments(spans, part(), part("list"), part("film"))
+        got["film"] = films.store_recording(part("film"), "mp4")
     return got or {"problem": Problem.BROKEN}
 
 
-def _convert(work: JobRun) -> None:
+def _run_conversion_job(work: JobRun) -> None:
     """Run one conversion step as a job and queue the next.
 
     Each step is a job of its own so that scheduled work and messages can run in between.
@@ -131,8 +133,12 @@ def _convert(work: JobRun) -> None:
         return
     with work.held():
         try:
-            source = film_parts.fetch_source(upload.uuid, upload.size)
-            got = _converted(upload, step) if ffmpeg.is_ffmpeg_installed() else _as_it_is(source)
+            source = film_parts.fetch_upload_source(upload.uuid, upload.size)
+            got = (
+                _run_conversion_step(upload, step)
+                if ffmpeg.is_ffmpeg_installed()
+                else _store_without_conversion(source)
+            )
         except (recordings.Broken, FileNotFoundError):
             got = {"problem": Problem.BROKEN}
     with work.step():
@@ -144,12 +150,12 @@ def _convert(work: JobRun) -> None:
         if got is None:
             jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
             return
-        transaction.on_commit(partial(lessons.remove_unused, lesson.film, lesson.sound), robust=True)
+        transaction.on_commit(partial(lessons.delete_unused_recordings, lesson.film, lesson.sound), robust=True)
         Lesson.objects.filter(pk=lesson.pk).update(**got)
-        lessons.forget_upload(lesson)
+        lessons.discard_lesson_uploads(lesson)
 
 
-def _offer(work: JobRun) -> None:
+def _run_proxy_copy_job(work: JobRun) -> None:
     """Copy published recordings into the folder of this server's proxy.
 
     Each server fills its own folder. A job meant for another server is left to it for an hour and then
@@ -160,26 +166,28 @@ def _offer(work: JobRun) -> None:
             raise ForAnotherServer
         return
     with work.held():
-        films.offer(lessons.recordings(published=True))
-    lessons.withdraw_unpublished()
+        films.copy_recordings_to_proxy(lessons.list_recording_names(published=True))
+    lessons.withdraw_unpublished_recordings()
 
 
-def sweep(*, now: datetime) -> None:
+def sweep_recordings(*, now: datetime) -> None:
     """Delete abandoned uploads and stray files, and bring the proxy's folder up to date, also after a restore."""
-    names = lessons.recordings(published=True) if films.public() else set()
-    films.offer_only(names)  # first: it needs no store
-    files = storage.list_files(films.get_name(""))
+    names = lessons.list_recording_names(published=True) if films.get_proxy_folder() else set()
+    films.prune_proxy_folder(names)  # first: it needs no store
+    files = storage.list_files(films.get_recording_storage_name(""))
     if files or film_parts.get_working_folder().is_dir():
-        Upload.objects.filter(touched_at__lt=now - WAITS).delete()
+        Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
         waiting = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
         film_parts.clear_working_folder(waiting)
-        films.remove_strays(files, waiting | lessons.recordings(published=False), now - timedelta(hours=1))
-    if missing := [name for name in names if not films.address(name) and films.get_size(name)]:
+        films.remove_stray_files(
+            files, waiting | lessons.list_recording_names(published=False), now - timedelta(hours=1)
+        )
+    if missing := [name for name in names if not films.get_recording_url(name) and films.get_recording_size(name)]:
         server = servers.get_server_id()
         key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing)[:16]}"
         jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
 
 
-def register() -> None:
-    jobs.register(CONVERT, _convert, title=gettext_lazy("转换空中课堂的录像和录音"))
-    jobs.register(lessons.OFFER, _offer, title=gettext_lazy("把空中课堂的录像放到网上"))
+def register_recording_jobs() -> None:
+    jobs.register(CONVERT, _run_conversion_job, title=gettext_lazy("转换空中课堂的录像和录音"))
+    jobs.register(lessons.OFFER, _run_proxy_copy_job, title=gettext_lazy("把空中课堂的录像放到网上"))

@@ -14,13 +14,13 @@ from django.utils.translation import ngettext, pgettext_lazy
 
 from mulin.apps.culture import arrangements
 from mulin.apps.culture.actions import closing, dates, places, planning, rolls
-from mulin.apps.culture.desk.step_actions import ActivityDesk, activity_state_cell, list_history
+from mulin.apps.culture.desk.step_actions import ActivityDesk, build_activity_state_cell, list_activity_history
 from mulin.apps.culture.forms import planning as forms
-from mulin.apps.culture.forms.step import Step
+from mulin.apps.culture.forms.step import ActivityActionForm
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import activities, lists
-from mulin.apps.culture.queries.activities import Slot
+from mulin.apps.culture.queries.activities import ProgrammeSlot
 from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.core import gate
@@ -55,9 +55,9 @@ LATEST, DATES = 5, 120
 TITLE = _("活动课程")
 
 
-def _may_begin(request: Request) -> bool:
+def _may_create_activity(request: Request) -> bool:
     return (
-        request.viewer.can_somewhere(VERB)
+        request.viewer.can_somewhere(RUN_PERMISSION)
         or list_groups_managed_by(request.viewer, to_local_date(timezone.now())).exists()
     )
 
@@ -68,15 +68,15 @@ def _filter_places(rows: QuerySet[Activity], paths: list[str]) -> QuerySet[Activ
 
 
 @declare_page_access(signed_in=True)
-def desk(request: Request) -> HttpResponse:
+def list_managed_activities(request: Request) -> HttpResponse:
     """List the activities that the viewer runs: coming ones, or finished ones with `?over=1`."""
     viewer, now, over = request.viewer, timezone.now(), bool(request.GET.get("over"))
     signed = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)
-    rows = activities.listed(viewer, now, purpose="run", over=over).select_related("group")
+    rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
     if viewer.grants and not (request.GET.get("kind") or request.GET.get("q")):  # a stall is found under its festival
         rows = rows.filter(parent=None)
     theirs = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
-    short = Exists(activities.short_of_helpers(now).filter(theirs))
+    short = Exists(activities.list_understaffed_occasions(now).filter(theirs))
     flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺帮手"), Q(short=True))}
     held = Occasion.objects.filter(cancelled=False)
 
@@ -87,12 +87,14 @@ def desk(request: Request) -> HttpResponse:
     listing = Listing(
         title=TITLE if viewer.grants else _("我来办的活动"),
         rows=rows.annotate(
-            signed=activities.counted(signed, "activity"), dates=activities.counted(held, "activity"), short=short
+            signed=activities.build_count_subquery(signed, "activity"),
+            dates=activities.build_count_subquery(held, "activity"),
+            short=short,
         ),
         columns=[
             Column(pgettext_lazy("kind", "活动"), name_cell, sort="title"),
             Column(_("编号"), "number", shown=False),
-            Column(_("状态"), partial(activity_state_cell, over=over)),
+            Column(_("状态"), partial(build_activity_state_cell, over=over)),
             Column(_("类别"), "traits__title", sort="kind"),
             Column(_("主办"), lambda row: row.group.title if row.group else row.place.title),
             Column(_("最后一场") if over else _("下一场"), "at", sort="at"),
@@ -107,7 +109,7 @@ def desk(request: Request) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("名称或编号"), ["title", "thread__number"], storable=True),
-            ChoiceFilter("kind", _("类别"), kinds.choices()),
+            ChoiceFilter("kind", _("类别"), kinds.list_activity_kind_choices()),
             ChoiceFilter(
                 "place", _("社区"), [(one.path, one.title) for one in list_communities()], apply=_filter_places
             ),
@@ -121,7 +123,7 @@ def desk(request: Request) -> HttpResponse:
         ],
         export=Export(NOBODY),
         links=[Link(_("全街道的活动"), reverse("culture:activities"), "eye")],
-        primary=Link(_("发布活动"), reverse("culture:new"), "plus") if _may_begin(request) else "",
+        primary=Link(_("发布活动"), reverse("culture:new"), "plus") if _may_create_activity(request) else "",
         empty=_("这里还没有活动"),
         layout=choose_base_template(request.viewer),
     )
@@ -129,31 +131,31 @@ def desk(request: Request) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def new(request: Request) -> HttpResponse:
+def create_activity(request: Request) -> HttpResponse:
     """Show and handle the form for a new activity; the query string may preset `kind`, `group` or `parent`."""
     viewer, now, parent = request.viewer, timezone.now(), None
     initial: dict[str, Any] = {name: request.GET[name] for name in ("kind", "group") if name in request.GET}
     back = Link(TITLE, reverse("culture:desk"))
     # PostgreSQL does not accept NUL characters in text.
     if number := request.GET.get("parent", "").replace("\x00", ""):
-        file = activities.read(number, viewer, now, "run")
+        file = activities.get_activity_or_404(number, viewer, now, "run")
         parent, initial, back = file.row, {"kind": "stall", **initial}, ActivityDesk(request, file).parent
         for row in [slot.row for slot in file.slots if slot.activity == parent and slot.open][:1]:
             starts, ends = row.starts_at.astimezone(ZONE), row.ends_at.astimezone(ZONE)
             initial |= {"day": starts.date(), "starts": starts.time(), "ends": ends.time()}
             initial |= {"room": str(row.room.uuid)} if row.room else {"spot": row.spot}
-    elif not _may_begin(request):
+    elif not _may_create_activity(request):
         raise Http404
 
-    def announce(form: forms.NewForm) -> str:
-        made = planning.announce(by=viewer, now=now, **form.arguments())
+    def announce(form: forms.NewActivityForm) -> str:
+        made = planning.announce_activity(by=viewer, now=now, **form.arguments())
         after = "group-post" if form.cleaned_data.get("then_post") else "culture:keep"
         return reverse(after, args=[(parent or made).number])
 
     action = Action(
         _("新增项目") if parent else _("发布活动"),
         announce,
-        partial(forms.NewForm, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
+        partial(forms.NewActivityForm, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
         note=_("除带队人的姓名外，发布后全部公开。"),
         success=_("已发布。请打印通知并张贴。"),
         fields="culture/new_fields.html",
@@ -163,15 +165,15 @@ def new(request: Request) -> HttpResponse:
     )
 
 
-def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action]:
+def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -> dict[str, Action]:
     file, row = desk.file, desk.file.row
     plan = partial(desk.build_action, group=_("活动安排"))
     close = partial(desk.build_action, group=_("经费和总结"))
     return {
         "posted": plan(
             _("张贴抽签结果"),
-            Step,
-            places.posted,
+            ActivityActionForm,
+            places.record_draw_posted,
             offered=row.stage == Activity.Stage.DRAWN and not row.posted_on,
             note=_("请先打印并张贴。张贴日期记入公开台账。"),
             button=_("确认已张贴"),
@@ -180,19 +182,21 @@ def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action
         ),
         "day": plan(
             _("整天改期或取消"),
-            forms.DayForm,
-            dates.change_day,
+            forms.ChangeDayForm,
+            dates.move_or_cancel_day,
             offered=file.open,
             note=_("原因公开。报名的人和帮手都会收到通知。"),
             button=_("保存并通知"),
             frequent=True,
             icon="calendar-days",
         ),
-        "dates": plan(_("新增场次"), forms.DatesForm, dates.add, note=_("新的场次立即公开。"), icon="plus"),
+        "dates": plan(
+            _("新增场次"), forms.AddOccasionsForm, dates.add_occasions, note=_("新的场次立即公开。"), icon="plus"
+        ),
         "places": plan(
             _("调整名额"),
-            forms.PlacesForm,
-            places.change,
+            forms.PlaceCountsForm,
+            places.change_place_counts,
             offered=bool(row.places),
             note=_("名额公开。抽签后增加的名额，按顺序给候补的人。"),
             frequent=True,
@@ -200,31 +204,31 @@ def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action
         ),
         "closing": plan(
             _("调整报名截止时间"),
-            forms.ClosingForm,
-            closing.change,
+            forms.SignUpDeadlineForm,
+            closing.change_sign_up_deadline,
             offered=row.stage == Activity.Stage.OPEN and file.open,
             note=_("新的时间记入公开台账，已报名的人会收到通知。贴出的通知请重新打印。"),
             icon="clock",
         ),
         "words": plan(
             _("编辑活动介绍"),
-            forms.WordsForm,
-            planning.describe,
+            forms.EditActivityForm,
+            planning.update_activity,
             note=_("除带队人的姓名外，发布后全部公开。"),
             button=_("保存"),
             icon="pencil-line",
         ),
         "money": close(
             _("登记收支"),
-            forms.MoneyForm,
-            planning.book,
+            forms.ActivityMoneyForm,
+            planning.record_activity_money,
             note=_("保存后立即公开，不能修改，只能冲销。"),
             icon="piggy-bank",
         ),
         "counter": close(
             _("冲销"),
-            forms.CounterForm,
-            planning.counter,
+            forms.ReverseMoneyForm,
+            planning.reverse_activity_money,
             offered=any(one.thread_id == row.thread_id for one in money.list_unreversed_lines(file.money)),
             note=_("原记录和冲销原因都公开。"),
             icon="undo-2",
@@ -232,7 +236,7 @@ def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action
         "report": close(
             _("填写活动总结"),
             forms.OutcomeForm,
-            planning.report,
+            planning.report_activity_outcome,
             offered=not file.open,
             note=_("总结公开，请不要写居民的姓名。"),
             button=_("保存"),
@@ -240,8 +244,8 @@ def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action
         ),
         "certify": close(
             _("开具学习证明"),
-            Step,
-            rolls.certify,
+            ActivityActionForm,
+            rolls.issue_course_certificates,
             then=lambda _proofs: desk.url("paper", "certificate"),
             offered=bool(row.traits.learning and not file.open and file.outcome.came and not unrolled),
             note=_("为每位到过课的居民开一份，学时按点名册计算，随后打开打印文件。"),
@@ -251,10 +255,12 @@ def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action
     }
 
 
-def _find_next_step(desk: ActivityDesk, actions: dict[str, Action], unrolled: list[Slot]) -> tuple[Text, str | Link]:
+def _find_next_step(
+    desk: ActivityDesk, actions: dict[str, Action], unrolled: list[ProgrammeSlot]
+) -> tuple[Text, str | Link]:
     file, row = desk.file, desk.file.row
 
-    def link(slot: Slot, label: Text, name: str, icon: str) -> Link:
+    def link(slot: ProgrammeSlot, label: Text, name: str, icon: str) -> Link:
         href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": name})
         return Link(label, href, icon)
 
@@ -275,13 +281,13 @@ def _find_next_step(desk: ActivityDesk, actions: dict[str, Action], unrolled: li
 
 
 @declare_page_access(signed_in=True, post=True)
-def keep(request: Request, number: str) -> HttpResponse:
+def manage_activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's management page: dates, missing helpers, latest sign-ups, money and history."""
     viewer = request.viewer
-    file = activities.read(number, viewer, timezone.now(), "run")
+    file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
     row, desk = file.row, ActivityDesk(request, file)
     unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
-    actions = _build_actions(desk, unrolled)
+    actions = _build_activity_actions(desk, unrolled)
     actions["places"] = add_dependency_check(request, actions["places"], row)
     turn, next_step = _find_next_step(desk, actions, unrolled)
 
@@ -290,15 +296,15 @@ def keep(request: Request, number: str) -> HttpResponse:
         return desk.build_context("keep") | {
             "turn": turn,
             "visible_links": [*(desk.link_paste() if row.traits.signs_up and file.open else []), *desk.link_check()],
-            "setbacks": arrangements.list_setbacks(row),
-            "status": activity_state_cell(row, over=not file.open),
+            "setbacks": arrangements.list_activity_setbacks(row),
+            "status": build_activity_state_cell(row, over=not file.open),
             "current": [*(slot for slot in file.past if slot.unrolled), *file.coming][:DATES],
             "past": [slot for slot in file.past if not slot.unrolled][-DATES:],
             "latest": listed.select_related("person").order_by("-pk")[:LATEST] if row.traits.signs_up else [],
-            "sums": lists.sums(row) if row.traits.signs_up else None,
+            "sums": lists.compute_sign_up_totals(row) if row.traits.signs_up else None,
             "real": money.build_money_table(file.money, MONEY),
             "planned": money.build_money_table(file.money, MONEY, planned=True),
-            "history": list_history(row),
+            "history": list_activity_history(row),
         }
 
     group = _("打印和查看")

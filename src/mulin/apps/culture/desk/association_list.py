@@ -36,17 +36,17 @@ STATES = {
 }
 
 
-def describe_state(row: Association) -> Cell:
+def build_association_state_cell(row: Association) -> Cell:
     """Return the table cell for an association's state; an open filing request shows as awaiting review."""
     word, style = STATES[APPLIED if row.applied_at else row.state]
     return Cell(word, style=style)
 
 
-def list_terms() -> list[tuple[Text, list[filing.Terms]]]:
+def list_filing_requirements() -> list[tuple[Text, list[filing.FilingRequirements]]]:
     """Return the requirements of each filing step, the newest local ones first and the defaults last."""
     local = list(FilingRule.objects.order_by("-starts_on", "-pk"))
     return [
-        (label, [*(one.terms for one in local if one.step == step), filing.USUAL[step]])
+        (label, [*(one.terms for one in local if one.step == step), filing.DEFAULT_REQUIREMENTS[step]])
         for step, label in FilingRule.Step.choices
     ]
 
@@ -56,24 +56,26 @@ def _filter_states(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[A
     return rows.filter(found | Q(applied_at__isnull=False) if APPLIED in ticked else found)
 
 
-def _build_actions(by: Viewer) -> dict[str, Action]:
-    def found(form: typed.FoundForm) -> str:
+def _build_list_actions(by: Viewer) -> dict[str, Action]:
+    def found(form: typed.FoundAssociationForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
-        filing.need_neighbours(said["founders"], form.cleaned_data["name"])  # before she is asked who is meant
-        row = actions.found(
+        filing.require_resident_founders(
+            said["founders"], form.cleaned_data["name"]
+        )  # before she is asked who is meant
+        row = actions.found_association(
             about=form.about(), leader=resolve_person_field(form, "leader", by), by=by, now=timezone.now(), **said
         )
         return reverse("culture:association_keep", args=[row.number])
 
-    def set_terms(form: typed.TermsForm) -> None:
+    def set_terms(form: typed.FilingRequirementsForm) -> None:
         step, key = form.cleaned_data["step"], form.cleaned_data["key"]
-        actions.set_terms(step=step, terms=form.terms(), by=by, now=timezone.now(), key=key)
+        actions.set_filing_requirements(step=step, terms=form.terms(), by=by, now=timezone.now(), key=key)
 
     offered = {
         "found": Action(
             _("新建社团"),
             found,
-            partial(typed.FoundForm, places=list_permitted_places(by, RUN)),
+            partial(typed.FoundAssociationForm, places=list_permitted_places(by, RUN)),
             note=_("社团资料立即公开。下一步登记成员，人数够了即可申请备案。"),
             icon="plus",
         )
@@ -82,7 +84,7 @@ def _build_actions(by: Viewer) -> dict[str, Action]:
         offered["terms"] = Action(
             _("修改备案条件"),
             set_terms,
-            typed.TermsForm,
+            typed.FilingRequirementsForm,
             note=_("对全街道生效，连同文件依据一起公开。"),
             button=_("保存"),
             icon="scale",
@@ -90,21 +92,23 @@ def _build_actions(by: Viewer) -> dict[str, Action]:
     return offered
 
 
-def list_associations(request: Request) -> Listing:
+def build_association_listing(request: Request) -> Listing:
     """Build the staff list of the associations in the places where the viewer works."""
     by = request.viewer
     current = Q(group__memberships__ends_on=None, group__memberships__person__left_on=None)
     places = list(list_permitted_places(by, RUN))
 
     def search(rows: QuerySet[Association], words: str) -> QuerySet[Association]:
-        return rows.filter(Q(pk__in=queries.listed(by, "desk", words=words)) | Q(thread__number__icontains=words))
+        return rows.filter(
+            Q(pk__in=queries.list_visible_associations(by, "desk", words=words)) | Q(thread__number__icontains=words)
+        )
 
     def filter_places(rows: QuerySet[Association], paths: list[str]) -> QuerySet[Association]:
         return rows.filter(Q(group__place__path__in=paths) | Q(group__place__parent=None))
 
     return Listing(
         title=pgettext_lazy("menu", "社团"),
-        rows=queries.listed(by, "desk").annotate(size=Count("group__memberships", filter=current)),
+        rows=queries.list_visible_associations(by, "desk").annotate(size=Count("group__memberships", filter=current)),
         columns=[
             Column(
                 _("名称"),
@@ -112,7 +116,7 @@ def list_associations(request: Request) -> Listing:
                 sort="group__name",
             ),
             Column(_("编号"), "number", shown=False),
-            Column(_("状态"), describe_state, sort="state"),
+            Column(_("状态"), build_association_state_cell, sort="state"),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(_("备案表上的领域"), lambda row: row.get_field_display(), shown=False),
             Column(_("社区"), "group__place__title", sort="group__place_path"),
@@ -134,7 +138,7 @@ def list_associations(request: Request) -> Listing:
             ChoiceFilter("place", _("社区"), [(one.path, one.title) for one in places], apply=filter_places),
         ],
         export=Export(NOBODY),
-        actions=_build_actions(by),
+        actions=_build_list_actions(by),
         primary="found",
         default_post="found",
         links=[Link(_("预览公开页面"), reverse("culture:associations"), "eye")],

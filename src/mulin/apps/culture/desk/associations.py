@@ -13,8 +13,12 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext, pgettext_lazy
 
 from mulin.apps.culture.actions import associations as actions
-from mulin.apps.culture.actions.associations import FILE, KEEP, RUN, TOLD
-from mulin.apps.culture.desk.association_list import describe_state, list_associations, list_terms
+from mulin.apps.culture.actions.associations import FILE, KEEP, PROFILE_FIELDS, RUN
+from mulin.apps.culture.desk.association_list import (
+    build_association_listing,
+    build_association_state_cell,
+    list_filing_requirements,
+)
 from mulin.apps.culture.forms import associations as typed
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
@@ -55,10 +59,10 @@ KINDS = {
 
 
 @declare_page_access(verb=RUN, post=True)
-def desk(request: Request) -> HttpResponse:
+def list_managed_associations(request: Request) -> HttpResponse:
     """List the associations where the viewer works, with the filing requirements."""
-    context = {"steps": list_terms(), "excluded": filing.EXCLUDED}
-    return serve_list(request, list_associations(request), "culture/associations_desk.html", context)
+    context = {"steps": list_filing_requirements(), "excluded": filing.EXCLUDED}
+    return serve_list(request, build_association_listing(request), "culture/associations_desk.html", context)
 
 
 def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRule]) -> dict[str, Action]:
@@ -69,8 +73,8 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
     def file(label: Text, step: str, **options: Any) -> Action:
         return build(
             label,
-            lambda sent: actions.file(step=step, **sent.cleaned_data, **how),
-            partial(typed.FileForm, step=step, rules=rules),
+            lambda sent: actions.record_association_filing(step=step, **sent.cleaned_data, **how),
+            partial(typed.FilingForm, step=step, rules=rules),
             note=_("结果和依据公开，负责人会收到通知。"),
             intro="culture/filing_intro.html",
             icon="shield-check",
@@ -80,7 +84,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
     found = {
         "apply": build(
             _("申请备案"),
-            lambda _form: actions.apply(**how),
+            lambda _form: actions.request_association_filing(**how),
             offered=state == filing.IDEA and not row.applied_at,
             note=_("申请后请把材料送到街道。"),
             intro="culture/filing_intro.html",
@@ -88,15 +92,15 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         ),
         "sleep": build(
             _("暂停活动"),
-            lambda form: actions.stop(for_good=False, **form.cleaned_data, **how),
-            typed.WhyForm,
+            lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **how),
+            typed.AssociationReasonForm,
             offered=state in filing.ACTIVE,
             note=_("须先取消还没办的场次。以后可以恢复。"),
             icon="pause",
         ),
         "wake": build(
             _("恢复活动"),
-            lambda _form: actions.wake(**how),
+            lambda _form: actions.reactivate_association(**how),
             offered=state == filing.ASLEEP,
             note=_("社团回到暂停以前的状态。"),
             icon="rotate-ccw",
@@ -106,8 +110,8 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         found["file"] = file(_("审核备案"), filing.FILED, offered=state == filing.IDEA, button=_("备案通过"))
         found["back"] = build(
             _("退回申请"),
-            lambda form: actions.send_back(**form.cleaned_data, **how),
-            typed.WhyForm,
+            lambda form: actions.return_filing_request(**form.cleaned_data, **how),
+            typed.AssociationReasonForm,
             offered=bool(row.applied_at),
             note=_("负责人会收到通知，补齐后可以再申请。"),
             icon="undo-2",
@@ -116,8 +120,8 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
     if files or staff:
         found["close"] = build(
             _("解散社团"),
-            lambda form: actions.stop(for_good=True, **form.cleaned_data, **how),
-            typed.WhyForm,
+            lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **how),
+            typed.AssociationReasonForm,
             offered=state != filing.CLOSED and (files or state == filing.IDEA),
             note=_("解散以后不能恢复。备过案的，今年的账会一起公示。"),
             icon="circle-x",
@@ -128,12 +132,12 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
 def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.number, "by": by, "now": timezone.now()}
     alive, build = row.state != filing.CLOSED, partial(Action, group=_("资料和成员"))
-    told = {name: getattr(row, name) for name in TOLD} | {"name": row.group.name, "phone": row.group.phone}
+    told = {name: getattr(row, name) for name in PROFILE_FIELDS} | {"name": row.group.name, "phone": row.group.phone}
     found = {
         "describe": build(
             _("编辑资料"),
-            lambda form: actions.describe(about=form.about(), based_on=form.cleaned_data["based_on"], **how),
-            partial(typed.DescribeForm, initial=told | {"based_on": actions.version(row)}),
+            lambda form: actions.update_association(about=form.about(), based_on=form.cleaned_data["based_on"], **how),
+            partial(typed.EditAssociationForm, initial=told | {"based_on": actions.compute_association_version(row)}),
             offered=alive,
             note=_("这些内容都在社团的页面上公开。"),
             button=_("保存"),
@@ -141,8 +145,8 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
         ),
         "release": build(
             _("登记退出"),
-            lambda form: actions.release(person=form.members[form.cleaned_data["member"]], **how),
-            partial(typed.ReleaseForm, members=members),
+            lambda form: actions.remove_association_member(person=form.members[form.cleaned_data["member"]], **how),
+            partial(typed.RemoveMemberForm, members=members),
             offered=alive and bool(members),
             note=_("负责人退出以前，须先变更负责人。"),
             icon="log-out",
@@ -151,15 +155,17 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
     if by.can(RUN, row.group.place_path):
         found["admit"] = build(
             _("新增成员"),
-            lambda form: actions.admit(people=typed.people(form.cleaned_data["names"], by), **how),
-            typed.MembersForm,
+            lambda form: actions.add_association_members(
+                people=typed.resolve_typed_people(form.cleaned_data["names"], by), **how
+            ),
+            typed.AddMembersForm,
             offered=alive,
             note=_("只公开成员人数，不公开名单。"),
             icon="plus",
         )
         found["lead"] = build(
             _("变更负责人"),
-            lambda form: actions.hand_over(leader=resolve_person_field(form, "leader", by), **how),
+            lambda form: actions.change_association_leader(leader=resolve_person_field(form, "leader", by), **how),
             typed.LeaderForm,
             offered=alive,
             note=_("原负责人从此不能再管理这个社团。"),
@@ -178,8 +184,8 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         said = form.cleaned_data
         money.reverse_money_line(row.thread, said["line"], why=said["why"], by=by, now=now, key=said["key"])
 
-    def post(form: typed.YearForm) -> str:
-        actions.post(**form.cleaned_data, number=row.number, by=by, now=now)
+    def post(form: typed.AccountYearForm) -> str:
+        actions.post_annual_account(**form.cleaned_data, number=row.number, by=by, now=now)
         return reverse("culture:association_keep", args=[row.number], query=form.cleaned_data)
 
     return {
@@ -202,7 +208,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         "post": build(
             _("公示年度账目"),
             post,
-            partial(typed.YearForm, initial={"year": year["chosen"]}),
+            partial(typed.AccountYearForm, initial={"year": year["chosen"]}),
             offered=not year["stands"],
             note=_("这些数字立即公开并记入公开台账，随后可以打印张贴。"),
             intro="culture/year_intro.html",
@@ -211,16 +217,16 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
     }
 
 
-def _year(request: Request, row: Association) -> dict[str, Any]:
+def _build_account_year_context(request: Request, row: Association) -> dict[str, Any]:
     """Return the context for the requested year's account; by default last year if still owed, else this year."""
     today = timezone.localdate()
     years = list(range(today.year, to_local_date(row.thread.opened_at).year - 1, -1))
     accounts = {one.year: one for one in row.accounts.all()}
     last = accounts.get(today.year - 1)
-    owed = queries.owes(row, today.year - 1) and not (last and last.whole)
+    owed = queries.owes_annual_account(row, today.year - 1) and not (last and last.whole)
     chosen = next((one for one in years if str(one) == request.GET.get("year")), today.year - owed)
-    counted, account = queries.counted(row, chosen, today), accounts.get(chosen)
-    stands = account and queries.posted(account) == counted and (account.whole or chosen == today.year)
+    counted, account = queries.compute_annual_figures(row, chosen, today), accounts.get(chosen)
+    stands = account and queries.parse_posted_figures(account) == counted and (account.whole or chosen == today.year)
     shown = {"years": years, "chosen": chosen, "year": counted, "account": account, "stands": stands}
     return shown | {"owed": owed and chosen == today.year - 1}
 
@@ -244,12 +250,18 @@ def _link_new_activity(row: Association) -> Link:
 
 
 @declare_page_access(signed_in=True, post=True)
-def keep(request: Request, number: str) -> HttpResponse:
+def manage_association(request: Request, number: str) -> HttpResponse:
     """Show an association's management page: filing, members, money and annual account."""
     viewer, today = request.viewer, timezone.localdate()
-    row = gate.get_visible_or_404(queries.rows(), viewer, KEEP, thread__number=number)
-    members = [one.person for one in queries.members(row).select_related("person").order_by("starts_on", "pk")]
-    rules, lines, year = FilingRule.objects.all(), list(money.list_money_lines(row.thread)), _year(request, row)
+    row = gate.get_visible_or_404(queries.get_association_queryset(), viewer, KEEP, thread__number=number)
+    members = [
+        one.person for one in queries.list_current_memberships(row).select_related("person").order_by("starts_on", "pk")
+    ]
+    rules, lines, year = (
+        FilingRule.objects.all(),
+        list(money.list_money_lines(row.thread)),
+        _build_account_year_context(request, row),
+    )
     offered = (
         _build_member_actions(row, viewer, members)
         | _build_money_actions(row, viewer, lines, year)
@@ -258,7 +270,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     offered |= {
         name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
     }
-    terms = queries.terms(filing.FILED, today, rules)
+    terms = queries.get_filing_requirements(filing.FILED, today, rules)
     turn, next_step = _find_next_step(
         row, lacking=terms.members - len(members), owed=year["owed"], files="file" in offered
     )
@@ -266,7 +278,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     context = {
         **year,
         "association": row,
-        "status": describe_state(row),
+        "status": build_association_state_cell(row),
         "members": members,
         "admits": "admit" in offered,
         "officers": list_office_holders(row.group, today).exclude(ends_on=today).select_related("person"),

@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.culture.actions import checking
-from mulin.apps.culture.forms.cardless import CheckForm
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.forms.cardless import CheckSignUpsForm
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import activities, unchecked
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
@@ -23,19 +23,19 @@ from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 MOST_ROWS = 100
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=RUN_PERMISSION, post=True)
 def check_sign_ups(request: Request, number: str) -> HttpResponse:
     """List the unchecked sign-ups of an activity and its shifts, each with the residents it may match."""
     viewer, now = request.viewer, timezone.now()
-    row = activities.read(number, viewer, now, "run").row
-    if not checking.may_check(viewer, row.place_path):
+    row = activities.get_activity_or_404(number, viewer, now, "run").row
+    if not checking.may_check_sign_ups(viewer, row.place_path):
         raise Http404
-    waiting = gate.filter_visible(unchecked.list_unchecked(now).filter(activity=row), viewer, "list")
+    waiting = gate.filter_visible(unchecked.list_unchecked_sign_ups(now).filter(activity=row), viewer, "list")
     rows = list(waiting.select_related("person__place", "occasion")[:MOST_ROWS])
-    proposals = unchecked.propose_residents(rows, row.place_path, viewer)
+    proposals = unchecked.match_sign_ups_to_residents(rows, row.place_path, viewer)
 
-    def run(form: CheckForm) -> str:
-        done = checking.check(number=number, answers=form.read_answers(), by=viewer, now=now)
+    def run(form: CheckSignUpsForm) -> str:
+        done = checking.resolve_unchecked_sign_ups(number=number, answers=form.read_answers(), by=viewer, now=now)
         left = waiting.count()
         messages.success(request, _("核对了 %(done)s 条，还有 %(left)s 条没有核对。") % {"done": done, "left": left})
         return request.path if left else ""
@@ -49,7 +49,7 @@ def check_sign_ups(request: Request, number: str) -> HttpResponse:
     action = Action(
         _("核对扫码报名"),
         run,
-        partial(CheckForm, proposals=proposals),
+        partial(CheckSignUpsForm, proposals=proposals),
         button=_("确认"),
         note=_(
             "记作居民的，并入本人的档案，可以在档案里拆开；档案里没有电话的，会记上这个号码。不予报名的，不另行通知。"

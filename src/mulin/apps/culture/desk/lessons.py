@@ -20,11 +20,11 @@ from mulin.apps.culture.actions import uploading
 from mulin.apps.culture.actions.lessons import PUBLISH, WRITE
 from mulin.apps.culture.desk.step_actions import DOING, DONE, ENDED, WAITING
 from mulin.apps.culture.forms import lessons as typed
-from mulin.apps.culture.forms.associations import people
+from mulin.apps.culture.forms.associations import resolve_typed_people
 from mulin.apps.culture.models import Activity, Lesson, Upload
-from mulin.apps.culture.rules.captions import LARGEST
-from mulin.apps.culture.rules.kinds import having
-from mulin.apps.culture.views.lessons import found, playing
+from mulin.apps.culture.rules.captions import MAX_CAPTION_BYTES
+from mulin.apps.culture.rules.kinds import list_kinds_with_trait
+from mulin.apps.culture.views.lessons import build_player_context, get_lesson_or_404
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
@@ -68,13 +68,13 @@ ENTRIES = {
 }
 
 
-def _courses(viewer: Viewer, chosen: int | None = None) -> QuerySet[Activity]:
+def _list_selectable_courses(viewer: Viewer, chosen: int | None = None) -> QuerySet[Activity]:
     near = viewer.build_scope_filter(WRITE) | Q(place__kind=Kind.STREET) | Q(pk=chosen)
-    rows = Activity.objects.filter(kind__in=having("learning"))
+    rows = Activity.objects.filter(kind__in=list_kinds_with_trait("learning"))
     return (rows.filter(near) if viewer.build_scope_filter(WRITE) else rows).select_related("thread").order_by("-pk")
 
 
-def _state_cell(row: Lesson) -> Cell:
+def _build_lesson_state_cell(row: Lesson) -> Cell:
     word, style = STATES[row.state]
     return Cell(word, style=style, tags=((_("退回修改"), "gold"),) if row.state == State.DRAFT and row.note else ())
 
@@ -84,21 +84,23 @@ def _describe_media(row: Lesson) -> str:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def desk(request: Request) -> HttpResponse:
+def list_managed_lessons(request: Request) -> HttpResponse:
     """List the lessons of the places where the viewer may write, with the form for a new one."""
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
 
-    def begin(form: typed.BeginForm) -> str:
+    def begin(form: typed.NewLessonForm) -> str:
         said = form.cleaned_data
-        row = actions.begin(words=form.words(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"])
+        row = actions.create_lesson(
+            words=form.words(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"]
+        )
         return reverse("culture:lesson_keep", args=[row.number])
 
     rows = Lesson.objects.select_related("thread", "place", "course").defer("text", "captions")
     new = Action(
         _("新建课时"),
         begin,
-        partial(typed.BeginForm, places=places, courses=_courses(viewer)),
+        partial(typed.NewLessonForm, places=places, courses=_list_selectable_courses(viewer)),
         note=_("先保存为草稿，再上传录像或录音。经他人审核后才公开。"),
         button=_("保存草稿"),
         icon="plus",
@@ -112,7 +114,7 @@ def desk(request: Request) -> HttpResponse:
                 lambda row: Cell(row.title, reverse("culture:lesson_keep", args=[row.number]), row.number),
                 sort="title",
             ),
-            Column(_("状态"), _state_cell, sort="state"),
+            Column(_("状态"), _build_lesson_state_cell, sort="state"),
             Column(_("主讲人"), "teacher"),
             Column(_("所属课程"), "course__title"),
             Column(_("形式"), _describe_media),
@@ -137,21 +139,23 @@ def desk(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]:
+def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]:
     who: dict[str, Any] = {"number": row.number, "by": by}
     how = who | {"now": timezone.now()}
     draft, recorded = row.state == State.DRAFT, bool(row.film or row.sound)
-    words = {name: getattr(row, name) for name in typed.WordsForm.base_fields} | {"based_on": actions.version(row)}
+    words = {name: getattr(row, name) for name in typed.LessonContentForm.base_fields} | {
+        "based_on": actions.compute_lesson_version(row)
+    }
 
     def whole(form: forms.Form) -> None:
         file = form.cleaned_data["recording"]
-        uploading.receive(size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **how)
+        uploading.receive_upload_chunk(size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **how)
 
     found = {
         "save": Action(
             _("编辑讲义"),
-            lambda form: actions.save(words=form.words(), based_on=form.cleaned_data["based_on"], **how),
-            partial(typed.SaveForm, initial=words, courses=_courses(by, row.course_id)),
+            lambda form: actions.update_lesson_draft(words=form.words(), based_on=form.cleaned_data["based_on"], **how),
+            partial(typed.EditLessonForm, initial=words, courses=_list_selectable_courses(by, row.course_id)),
             offered=draft,
             note=_("草稿不公开。参与修改的人不能审核这一课。"),
             button=_("保存"),
@@ -168,7 +172,9 @@ def _build_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]
         ),
         "caption": Action(
             _("上传字幕"),
-            lambda form: actions.caption(data=form.cleaned_data["captions"].read(LARGEST + 1), **who),
+            lambda form: actions.set_lesson_captions(
+                data=form.cleaned_data["captions"].read(MAX_CAPTION_BYTES + 1), **who
+            ),
             typed.CaptionsForm,
             offered=draft and bool(row.film),
             note=_("字幕随录像一起发布。"),
@@ -176,35 +182,41 @@ def _build_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]
         ),
         "mute": Action(
             _("删除录像、录音和字幕"),
-            lambda _form: actions.mute(**who),
+            lambda _form: actions.remove_draft_recordings(**who),
             offered=draft and (recorded or waits),
             note=_("讲义保留。需要时可以重新上传。"),
             icon="trash-2",
         ),
         "send": Action(
             _("提交审核"),
-            lambda form: actions.send(shown=people(form.cleaned_data.get("shown", ""), by), **how),
-            partial(typed.SendForm, recorded=recorded),
+            lambda form: actions.submit_lesson_for_review(
+                shown=resolve_typed_people(form.cleaned_data.get("shown", ""), by), **how
+            ),
+            partial(typed.SubmitLessonForm, recorded=recorded),
             offered=draft,
             note=_("由书记或街道办审核。提交后要再修改，须先退回。"),
             icon="send",
         ),
         "back": Action(
             _("退回修改"),
-            lambda form: actions.give_back(**form.cleaned_data, **how),
-            typed.NoteForm,
+            lambda form: actions.return_lesson_to_draft(**form.cleaned_data, **how),
+            typed.ReviewNoteForm,
             offered=row.state in {State.REVIEW, State.PUBLISHED},
             note=_("已发布的会先撤下，修改后须重新审核。"),
             icon="undo-2",
         ),
         "drop": Action(
-            _("作废"), lambda _form: actions.drop(**how), offered=draft, note=_("作废后不能恢复。"), icon="circle-x"
+            _("作废"),
+            lambda _form: actions.discard_lesson_draft(**how),
+            offered=draft,
+            note=_("作废后不能恢复。"),
+            icon="circle-x",
         ),
     }
     if by.can(PUBLISH, row.place.path):
         found["publish"] = Action(
             _("审核发布"),
-            lambda _form: actions.publish(**how),
+            lambda _form: actions.publish_lesson(**how),
             offered=row.state == State.REVIEW and by.ref not in row.writers.split(),
             note=_("发布后，讲义、录像和录音对所有人公开。"),
             button=_("发布"),
@@ -227,21 +239,25 @@ def _find_next_step(row: Lesson, upload: Upload | None, *, reviews: bool) -> tup
 
 
 @declare_page_access(verb=WRITE, post=True)
-def keep(request: Request, number: str) -> HttpResponse:
+def manage_lesson(request: Request, number: str) -> HttpResponse:
     """Show a lesson's management page: text, recording and review."""
-    row = found(request, number, "desk")
+    row = get_lesson_or_404(request, number, "desk")
     upload = Upload.objects.filter(lesson=row).first()
-    offered = _build_actions(row, request.viewer, waits=upload is not None)
+    offered = _build_lesson_actions(row, request.viewer, waits=upload is not None)
     turn, next_step = _find_next_step(row, upload, reviews="publish" in offered and offered["publish"].offered)
     context: dict[str, Any] = {
         "upload": upload,
         "converts": ffmpeg.is_ffmpeg_installed(),
-        "proxy": films.public(),
-        "piece": uploading.PIECE,
+        "proxy": films.get_proxy_folder(),
+        "piece": uploading.CHUNK_BYTES,
     }
-    context |= playing(row, desk=True) | {"turn": turn, "status": _state_cell(row), "media": _describe_media(row)}
+    context |= build_player_context(row, desk=True) | {
+        "turn": turn,
+        "status": _build_lesson_state_cell(row),
+        "media": _describe_media(row),
+    }
     if upload:
-        have = film_parts.count_received(upload.uuid)
+        have = film_parts.count_received_bytes(upload.uuid)
         context["percent"] = 100 * upload.done // (upload.steps or 1) if upload.whole else 100 * have // upload.size
     record = Record(
         title=row.title,
@@ -259,16 +275,16 @@ def keep(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb=WRITE, get=False, post=True)
-def piece(request: Request, number: str) -> HttpResponse:
+def upload_recording_chunk(request: Request, number: str) -> HttpResponse:
     """Receive one chunk of a recording from `upload.js` and answer with the bytes received so far."""
-    found(request, number, "desk")
-    form = typed.PieceForm(request.POST, request.FILES)
+    get_lesson_or_404(request, number, "desk")
+    form = typed.UploadChunkForm(request.POST, request.FILES)
     if not form.is_valid():
         return JsonResponse({"refused": _("这个文件没有传上来，请再选一次。")}, status=422)
     said = form.cleaned_data
     data = file.chunks() if (file := said.pop("piece")) else ()
     try:
-        have = uploading.receive(number=number, data=data, by=request.viewer, now=timezone.now(), **said)
+        have = uploading.receive_upload_chunk(number=number, data=data, by=request.viewer, now=timezone.now(), **said)
     except Refusal as refusal:
         return JsonResponse({"refused": str(refusal)}, status=422)
     return JsonResponse({"have": have})

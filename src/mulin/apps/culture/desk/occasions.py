@@ -12,10 +12,10 @@ from django.utils.translation import ngettext
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.actions import dates, paper_sign_ups, rolls, signing
-from mulin.apps.culture.desk.step_actions import ActivityDesk, list_history
+from mulin.apps.culture.desk.step_actions import ActivityDesk, list_activity_history
 from mulin.apps.culture.forms import planning as forms
-from mulin.apps.culture.forms.signing import HelpForm, RollForm
-from mulin.apps.culture.forms.step import Step
+from mulin.apps.culture.forms.signing import AttendanceForm, ShiftSignUpForm
+from mulin.apps.culture.forms.step import ActivityActionForm
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import rolls as roll_queries
 from mulin.core import gate
@@ -26,25 +26,25 @@ from mulin.core.workbench import Link, Record, choose_base_template, serve_recor
 
 
 @declare_page_access(signed_in=True, post=True)
-def occasion(request: Request, number: str, order: int) -> HttpResponse:
+def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     """Show who is expected at or attended one date of an activity, and the next step due."""
     viewer, now = request.viewer, timezone.now()
-    file = activities.read(number, viewer, now, "run")
+    file = activities.get_activity_or_404(number, viewer, now, "run")
     row = gate.get_visible_or_404(
-        file.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MOST + 1)
+        file.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MAX_OCCASIONS + 1)
     )
-    desk, lines = ActivityDesk(request, file, row), roll_queries.lines(file.row, row)
+    desk, lines = ActivityDesk(request, file, row), roll_queries.list_attendance_rows(file.row, row)
     on, over = not row.cancelled, row.ends_at <= now
     helpers = [line for line in lines if line.sign_up and line.sign_up.occasion_id]
-    waiting = list(roll_queries.unconfirmed(row)) if row.came and helpers else []
+    waiting = list(roll_queries.list_occasion_unconfirmed_shifts(row)) if row.came and helpers else []
     gap = max(0, row.helpers_wanted - len(helpers)) if on and not over else 0
-    paper_fits = on and row.helpers_wanted > len(helpers) and paper_sign_ups.types_paper(file.row, viewer)
+    paper_fits = on and row.helpers_wanted > len(helpers) and paper_sign_ups.may_enter_paper_sign_ups(file.row, viewer)
     wrote = row.recorder in (viewer.person, viewer.ref.rpartition(":")[2])
     actions = {
         "roll": desk.build_action(
             _("更正点名册") if row.rolled_at else _("录入点名册"),
-            RollForm,
-            rolls.take,
+            AttendanceForm,
+            rolls.record_attendance,
             offered=on and row.starts_at <= now,
             note=_("只公开到场人数。录错了可以更正。"),
             button=_("保存点名册"),
@@ -53,8 +53,8 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
         ),
         "confirm": desk.build_action(
             _("确认服务时长"),
-            Step,
-            rolls.confirm,
+            ActivityActionForm,
+            rolls.confirm_helper_shifts,
             offered=bool(waiting) and over and not wrote,
             note=_("您以自己的名义证明这几位确实帮了忙，时长随即转给爱心储蓄卡。"),
             intro="culture/confirm_intro.html",
@@ -62,24 +62,24 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
         ),
         "help": desk.build_action(
             _("登记帮手"),
-            HelpForm,
-            signing.help_at,
+            ShiftSignUpForm,
+            signing.sign_up_helpers,
             offered=gap > 0 or paper_fits,
             note=_("帮手的姓名不公开。"),
             icon="hand-heart",
         ),
         "move": desk.build_action(
             _("调整场次"),
-            forms.MoveForm,
-            dates.move,
+            forms.MoveOccasionForm,
+            dates.move_occasion,
             offered=not row.came,
             note=_("只动这一场。报了名的人和帮手都会得到通知。"),
             icon="calendar-days",
         ),
         "cancel": desk.build_action(
             _("取消场次"),
-            forms.WhyForm,
-            dates.cancel,
+            forms.CancelOccasionForm,
+            dates.cancel_occasion,
             offered=on and not row.came,
             note=_("只动这一场。报了名的人和帮手都会得到通知。"),
             icon="circle-x",
@@ -97,7 +97,7 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
     }
     next_step, turn = next(((name, text) for name, text in turns.items() if text), ("", ""))
     parent = file.row.parent
-    back = parent if parent and policies.runs(viewer, parent, to_local_date(now)) else file.row
+    back = parent if parent and policies.may_run_activity(viewer, parent, to_local_date(now)) else file.row
     context = {"occasion": row, "lines": lines, "helpers": helpers, "waiting": waiting, "turn": turn}
     record = Record(
         title=_("%(title)s · 第 %(n)s 场") % {"title": file.row.title, "n": row.order},
@@ -108,7 +108,10 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
         context=lambda: (
             desk.build_context()
             | context
-            | {"stamp": roll_queries.stamp(lines), "history": list_history(file.row, row.order)}
+            | {
+                "stamp": roll_queries.compute_attendance_checksum(lines),
+                "history": list_activity_history(file.row, row.order),
+            }
         ),
         layout=choose_base_template(request.viewer),
     )

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import signing
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.gate import Viewer
@@ -53,23 +53,23 @@ class SignUpTarget:
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
         """Sign up a pasted party; the preview has already asked about people of the same name."""
         if self.occasion:
-            codes = signing.help_at(order=self.occasion.order, people=party, **self._build_action_arguments())
+            codes = signing.sign_up_helpers(order=self.occasion.order, people=party, **self._build_action_arguments())
         else:
-            codes = signing.sign_up_all(parties=[party], namesake=True, **self._build_action_arguments())
+            codes = signing.sign_up_parties(parties=[party], namesake=True, **self._build_action_arguments())
         self._select_rows().filter(code__in=codes).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:
         """Cancel a pasted line's sign-ups and forget the line, so that it counts as new if pasted again."""
         rows = self._select_rows().filter(line_key=line_key)
         for code in dict.fromkeys(rows.values_list("code", flat=True)):
-            signing.give_back(code=code, **self._build_action_arguments())
+            signing.cancel_sign_up(code=code, **self._build_action_arguments())
         rows.update(line_key="")
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=RUN_PERMISSION, post=True)
 def paste_sign_ups(request: Request, number: str, order: int | None = None) -> HttpResponse:
     """Import attendees from a pasted group-chat list (接龙), or with `order` the helpers of that occasion."""
-    row = activities.read(number, request.viewer, timezone.now(), "run").row
+    row = activities.get_activity_or_404(number, request.viewer, timezone.now(), "run").row
     occasion = row.occasions.filter(order=order).first() if order is not None else None
     if order is not None and occasion is None:
         raise Http404

@@ -14,10 +14,10 @@ from django.utils.translation import gettext_noop, pgettext_lazy
 from mulin.apps.culture.actions import offers, signing
 from mulin.apps.culture.desk.contact_columns import build_contact_columns
 from mulin.apps.culture.desk.step_actions import DOING, DONE, ENDED, WAITING, ActivityDesk
-from mulin.apps.culture.forms.signing import CounterComeForm, GiveBackForm
+from mulin.apps.culture.forms.signing import CancelSignUpForm, CounterSignUpForm
 from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.queries import activities, lists
-from mulin.apps.culture.rules.codes import read_code
+from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core import gate
 from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
@@ -54,18 +54,18 @@ STATES = {
 TITLE = _("报名名单")
 
 
-def _state_cell(row: SignUp) -> Cell:
+def _build_sign_up_state_cell(row: SignUp) -> Cell:
     word, style = (_("帮手"), DONE) if row.occasion_id and row.state == "in" else STATES[row.state]
     return Cell(word, style=style, note=_("预留名额") if row.kept else "")
 
 
-def _find_party(desk: ActivityDesk, typed: str) -> lists.Party | None:
-    row, code = desk.file.row, read_code(typed)
-    found = lists.asked(row, desk.request.viewer, code) if code else []
+def _find_party(desk: ActivityDesk, typed: str) -> lists.SignUpParty | None:
+    row, code = desk.file.row, parse_sign_up_code(typed)
+    found = lists.find_parties_for_viewer(row, desk.request.viewer, code) if code else []
     return next((one for one in found if (one.head.code, one.head.activity_id) == (code, row.pk)), None)
 
 
-def _serve_party(desk: ActivityDesk, party: lists.Party) -> HttpResponse:
+def _serve_party_page(desk: ActivityDesk, party: lists.SignUpParty) -> HttpResponse:
     request, head = desk.request, party.head
     how: dict[str, Any] = {
         "number": desk.file.row.number,
@@ -76,7 +76,7 @@ def _serve_party(desk: ActivityDesk, party: lists.Party) -> HttpResponse:
     actions = {
         "accept": Action(
             _("确认递补"),
-            lambda _form: signing.accept(**how),
+            lambda _form: signing.accept_offered_place(**how),
             forms.Form,
             offered=head.state == SignUp.State.OFFERED,
             note=_("本人答复要这个名额后再确认。"),
@@ -84,15 +84,15 @@ def _serve_party(desk: ActivityDesk, party: lists.Party) -> HttpResponse:
         ),
         "told": Action(
             _("已通知，等本人回话"),
-            lambda _form: offers.record_told(**how),
+            lambda _form: offers.record_offer_told(**how),
             offered=head.state == SignUp.State.OFFERED and head.untold,
             note=_("请告诉本人：下一个工作日下班以前回话，最晚不过活动开始。过时名额给下一位。"),
             icon="phone",
         ),
         "give_back": Action(
             _("取消报名"),
-            lambda form: signing.give_back(only=form.cleaned_data.get("only", ""), **how),
-            lambda *sent: GiveBackForm(*sent, party=party.active),
+            lambda form: signing.cancel_sign_up(only=form.cleaned_data.get("only", ""), **how),
+            lambda *sent: CancelSignUpForm(*sent, party=party.active),
             offered=bool(party.active) and desk.file.open,
             note=_("空出的名额按顺序给候补的人，不能撤回。"),
             icon="log-out",
@@ -101,14 +101,16 @@ def _serve_party(desk: ActivityDesk, party: lists.Party) -> HttpResponse:
     parent = Link(TITLE, desk.url("sign_ups"))
     if head.occasion:
         parent = Link(desk.file.row.title, desk.url("occasion", head.occasion.order))
-    members = [(one, _state_cell(one)) for one in party.shown]
+    members = [(one, _build_sign_up_state_cell(one)) for one in party.shown]
     record = Record(
         title=_("报名号 %(code)s") % {"code": head.code},
         url=desk.url("sign_ups", code=head.code),
         parent=parent,
         template="culture/sign_up.html",
         facts="culture/activity_facts.html",
-        context=lambda: desk.build_context() | {"head": head, "status": _state_cell(head), "members": members},
+        context=lambda: (
+            desk.build_context() | {"head": head, "status": _build_sign_up_state_cell(head), "members": members}
+        ),
         layout=choose_base_template(request.viewer),
     )
     return serve_record(request, record, actions, next_step="accept")
@@ -135,7 +137,7 @@ def _build_columns(desk: ActivityDesk, own: Column) -> list[Column]:
     columns = [
         Column(_("姓名"), name_cell),
         Column(_("报名号"), "code", sort="code"),
-        Column(_("状态"), _state_cell, sort="state"),
+        Column(_("状态"), _build_sign_up_state_cell, sort="state"),
         own,
         Column(_("报名时间"), "signed_at", sort="signed_at"),
     ]
@@ -154,10 +156,10 @@ def _build_filters() -> list[SearchFilter | ChoiceFilter]:
 
 
 @declare_page_access(signed_in=True)
-def helpers(request: Request, number: str) -> HttpResponse:
+def list_activity_helpers(request: Request, number: str) -> HttpResponse:
     """List who took which shift of an activity, in order of time."""
     viewer = request.viewer
-    desk = ActivityDesk(request, activities.read(number, viewer, timezone.now(), "run"))
+    desk = ActivityDesk(request, activities.get_activity_or_404(number, viewer, timezone.now(), "run"))
     rows = gate.filter_visible(desk.file.row.sign_ups.exclude(occasion=None), viewer, "list")
     listing = Listing(
         title=_("帮手名单"),
@@ -173,20 +175,20 @@ def helpers(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def sign_ups(request: Request, number: str) -> HttpResponse:
+def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     """List an activity's sign-ups in the order of the draw; `?code=` opens one party."""
     viewer = request.viewer
-    file = activities.read(number, viewer, timezone.now(), "run")
+    file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
     desk, row = ActivityDesk(request, file), file.row
     if "code" in request.GET:
         party = _find_party(desk, request.GET["code"])
         if party is None:
             raise Http404
-        return _serve_party(desk, party)
+        return _serve_party_page(desk, party)
     come = desk.build_action(
         _("登记报名"),
-        CounterComeForm,
-        signing.sign_up,
+        CounterSignUpForm,
+        signing.sign_up_party,
         then=lambda code: desk.url("sign_ups", do="come", last=code),
         offered=row.traits.signs_up and file.open,
         note=_("只公开报名号，不公开姓名。保存后可以打印报名条，并接着登记下一位。"),
@@ -196,7 +198,8 @@ def sign_ups(request: Request, number: str) -> HttpResponse:
     rows = gate.filter_visible(row.sign_ups.filter(occasion=None), viewer, "list").select_related("person__place")
     listing = Listing(
         title=TITLE,
-        subtitle=_("报名 %(all)s 位，有名额 %(placed)s 位，候补 %(waiting)s 位。") % lists.sums(row)._asdict(),
+        subtitle=_("报名 %(all)s 位，有名额 %(placed)s 位，候补 %(waiting)s 位。")
+        % lists.compute_sign_up_totals(row)._asdict(),
         parent=desk.parent,
         rows=rows.order_by(F("rank").asc(nulls_last=True), "pk"),
         columns=_build_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),

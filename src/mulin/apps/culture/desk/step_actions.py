@@ -12,12 +12,12 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture import entry_text
-from mulin.apps.culture.actions.checking import may_check
-from mulin.apps.culture.forms.step import Step
+from mulin.apps.culture.actions.checking import may_check_sign_ups
+from mulin.apps.culture.forms.step import ActivityActionForm
 from mulin.apps.culture.models import Activity, Occasion
-from mulin.apps.culture.policies import VERB
-from mulin.apps.culture.queries.activities import File
-from mulin.apps.culture.queries.unchecked import list_unchecked
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries.activities import ActivityDetails
+from mulin.apps.culture.queries.unchecked import list_unchecked_sign_ups
 from mulin.core.pages import Request
 from mulin.core.records.writing import EntryData
 from mulin.core.workbench import Action, Cell, Link, TimelineItem
@@ -41,7 +41,7 @@ ENTRIES = {
 }
 
 
-def activity_state_cell(row: Activity, *, over: bool) -> Cell:
+def build_activity_state_cell(row: Activity, *, over: bool) -> Cell:
     """Build the table cell that shows an activity's state."""
     if row.thread.state == "cancelled":
         return Cell(_("已取消"), style=ENDED)
@@ -51,11 +51,11 @@ def activity_state_cell(row: Activity, *, over: bool) -> Cell:
     return Cell(waiting[row.stage], style=WAITING) if row.stage in waiting else Cell(_("已排期"), style=DOING)
 
 
-def list_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
+def list_activity_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an activity, or of one of its occasions."""
 
     def describe(line: EntryData) -> str:
-        sentence = str(entry_text.TELL.get(line.verb, ""))
+        sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
         return sentence % line.payload if "%(" in sentence else ""
 
     return build_register_timeline(
@@ -68,7 +68,7 @@ class ActivityDesk:
     """A builder of the links, actions and context of an activity's or occasion's management page."""
 
     request: Request
-    file: File
+    file: ActivityDetails
     occasion: Occasion | None = None
 
     def url(self, name: str, *args: object, **query: object) -> str:
@@ -78,14 +78,14 @@ class ActivityDesk:
     def link_paste(self) -> list[Link]:
         """Return the link for pasting a chat list (接龙), for staff only: the preview shows addresses."""
         url = self.url("paste_helpers", self.occasion.order) if self.occasion else self.url("paste_sign_ups")
-        return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(VERB) else []
+        return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(RUN_PERMISSION) else []
 
     def link_check(self) -> list[Link]:
         """Return the link to the check of cardless sign-ups, if any are waiting and the viewer may check."""
         row = self.file.row
         if (
-            may_check(self.request.viewer, row.place_path)
-            and list_unchecked(self.file.now).filter(activity=row).exists()
+            may_check_sign_ups(self.request.viewer, row.place_path)
+            and list_unchecked_sign_ups(self.file.now).filter(activity=row).exists()
         ):
             return [Link(_("核对扫码报名"), self.url("check_sign_ups"), "shield-check")]
         return []
@@ -93,7 +93,7 @@ class ActivityDesk:
     def build_action(
         self,
         label: Text,
-        form: type[Step],
+        form: type[ActivityActionForm],
         step: Callable[..., Any],
         *,
         then: Callable[[Any], str] = lambda _result: "",
@@ -102,7 +102,7 @@ class ActivityDesk:
         """Build a workbench action from a form and its function; `then` maps the result to the next URL."""
         file, viewer = self.file, self.request.viewer
 
-        def run(sent: Step) -> str:
+        def run(sent: ActivityActionForm) -> str:
             return then(step(**{"number": file.row.number, "by": viewer, "now": file.now} | sent.arguments()))
 
         return Action(label, run, partial(form, file=file, viewer=viewer, occasion=self.occasion), **options)

@@ -12,7 +12,7 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions.associations import About
+from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
@@ -28,14 +28,14 @@ from mulin.core.retelling import translate_stored_text
 MOST_NAMES, MOST_PAPERS = 200, 20
 
 
-def parts(typed: str) -> list[str]:
+def split_names(typed: str) -> list[str]:
     """Split typed text at line breaks, commas, semicolons and 、."""
     return [part.strip() for part in re.split(r"[、，,；;\r\n]+", typed) if part.strip()]
 
 
-def people(typed: str, viewer: Viewer) -> list[Person]:
+def resolve_typed_people(typed: str, viewer: Viewer) -> list[Person]:
     """Return the residents named in typed text; one refusal lists all names that cannot be resolved."""
-    names, found, unknown = parts(typed), [], []
+    names, found, unknown = split_names(typed), [], []
     require(len(names) <= MOST_NAMES, _("一次最多 %(n)s 位。") % {"n": MOST_NAMES})
     for name in names:
         try:
@@ -46,7 +46,7 @@ def people(typed: str, viewer: Viewer) -> list[Person]:
     return found
 
 
-class AboutForm(forms.Form):
+class AssociationProfileForm(forms.Form):
     """The fields shown on an association's public page."""
 
     name = forms.CharField(label=_("名称"), max_length=60)
@@ -64,12 +64,12 @@ class AboutForm(forms.Form):
         help_text=_("会公开，私人号码要先问本人。空着就写社区的电话。"),
     )
 
-    def about(self) -> About:
+    def about(self) -> AssociationProfile:
         """Return the cleaned data as an association profile."""
-        return About(**{name: self.cleaned_data[name] for name in AboutForm.base_fields})
+        return AssociationProfile(**{name: self.cleaned_data[name] for name in AssociationProfileForm.base_fields})
 
 
-class DescribeForm(AboutForm):
+class EditAssociationForm(AssociationProfileForm):
     """The form for editing an association's profile, with the version that the edit is based on."""
 
     based_on = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
@@ -83,7 +83,7 @@ class LeaderForm(forms.Form):
     )
 
 
-class FoundForm(PlaceChoicesMixin, AboutForm, LeaderForm):
+class FoundAssociationForm(PlaceChoicesMixin, AssociationProfileForm, LeaderForm):
     """The form for founding an association."""
 
     place = forms.ModelChoiceField(
@@ -96,7 +96,7 @@ class FoundForm(PlaceChoicesMixin, AboutForm, LeaderForm):
     field_order = ("name", "place", "founders", "leader")
 
 
-class MembersForm(forms.Form):
+class AddMembersForm(forms.Form):
     """The form for adding members to an association."""
 
     names = forms.CharField(
@@ -107,7 +107,7 @@ class MembersForm(forms.Form):
     )
 
 
-class ReleaseForm(forms.Form):
+class RemoveMemberForm(forms.Form):
     """The form for removing a member from an association."""
 
     member = forms.ChoiceField(label=_("退出的成员"))
@@ -123,19 +123,19 @@ class ReleaseForm(forms.Form):
         self.fields["member"].choices = [("", _("请选择")), *choices]  # type: ignore[attr-defined]
 
 
-class WhyForm(forms.Form):
+class AssociationReasonForm(forms.Form):
     """The public reason for suspending or closing an association, or returning its filing request."""
 
     why = forms.CharField(label=_("原因"), max_length=200, help_text=_("会公开。不要写居民的姓名。"))
 
 
-class YearForm(forms.Form):
+class AccountYearForm(forms.Form):
     """The hidden year of the annual account to post."""
 
     year = forms.IntegerField(widget=forms.HiddenInput)
 
 
-class FileForm(forms.Form):
+class FilingForm(forms.Form):
     """The form for recording a filing or registration, under the requirements of the typed day or today."""
 
     papers = forms.MultipleChoiceField(label=_("已核对的材料"), widget=forms.CheckboxSelectMultiple)
@@ -146,8 +146,10 @@ class FileForm(forms.Form):
     def __init__(self, *args: Any, step: str, rules: Iterable[FilingRule], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         day = self["on"].value()
-        self.terms = terms = queries.terms(step, day if isinstance(day, date) else timezone.localdate(), rules)
-        offered = queries.terms(step, timezone.localdate(), rules).papers if self.is_bound else ()
+        self.terms = terms = queries.get_filing_requirements(
+            step, day if isinstance(day, date) else timezone.localdate(), rules
+        )
+        offered = queries.get_filing_requirements(step, timezone.localdate(), rules).papers if self.is_bound else ()
         papers = dict.fromkeys([*terms.papers, *offered])
         self.fields["papers"].choices = [(one, translate_stored_text(one)) for one in papers]  # type: ignore[attr-defined]
         self.fields["papers"].required = bool(terms.papers)
@@ -157,7 +159,7 @@ class FileForm(forms.Form):
             del self.fields["code"]
 
 
-class TermsForm(forms.Form):
+class FilingRequirementsForm(forms.Form):
     """The form for the local requirements for filing or registering an association."""
 
     step = forms.ChoiceField(label=_("适用环节"), choices=FilingRule.Step.choices)
@@ -168,9 +170,9 @@ class TermsForm(forms.Form):
     source = forms.CharField(label=_("文件依据"), max_length=200, help_text=_("文件的名称、文号和第几条"))
     key = TokenField()
 
-    def terms(self) -> filing.Terms:
+    def terms(self) -> filing.FilingRequirements:
         """Return the cleaned data as filing requirements."""
         said = self.cleaned_data
         papers = tuple(dict.fromkeys(" ".join(line.split()) for line in said["papers"].splitlines() if line.strip()))
         require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 样。") % {"n": MOST_PAPERS})
-        return filing.Terms(said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"])
+        return filing.FilingRequirements(said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"])

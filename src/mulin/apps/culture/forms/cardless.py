@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.culture.actions.cardless import LONGEST_DOOR
-from mulin.apps.culture.actions.checking import Answer
-from mulin.apps.culture.forms.signing import HelpForm
-from mulin.apps.culture.forms.step import Step
-from mulin.apps.culture.queries.unchecked import Proposal
+from mulin.apps.culture.actions.checking import CheckDecision
+from mulin.apps.culture.forms.signing import ShiftSignUpForm
+from mulin.apps.culture.forms.step import ActivityActionForm
+from mulin.apps.culture.queries.unchecked import ResidentMatch
 from mulin.core.fields import PhoneField
 from mulin.core.people import which
 from mulin.core.people.queries import build_namesake
@@ -24,7 +24,7 @@ from mulin.core.refusals import catch_refusal
 LONGEST_NAME = 40
 
 
-class CardlessForm(Step):
+class CardlessForm(ActivityActionForm):
     """The sign-up form without a card; it looks nothing up, so it reveals nothing about residents."""
 
     name = forms.CharField(
@@ -47,7 +47,7 @@ class CardlessForm(Step):
         raise forms.ValidationError(tried.why)
 
 
-class CardlessHelpForm(CardlessForm, HelpForm):
+class CardlessHelpForm(CardlessForm, ShiftSignUpForm):
     """The form for taking a shift without a card, at an activity or one of its parts."""
 
     field_order = ("shift", "name", "door", "phone")
@@ -80,7 +80,7 @@ class ReceiptForm(forms.Form):
     )
 
 
-def _list_answers(proposal: Proposal) -> Iterator[tuple[str, str]]:
+def _list_decision_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]:
     yield "", _("先不定")
     for person in proposal.candidates:
         yield str(person.uuid), _("居民：%(who)s") % {"who": which.describe_namesake(build_namesake(person))}
@@ -89,7 +89,7 @@ def _list_answers(proposal: Proposal) -> Iterator[tuple[str, str]]:
     yield "decline", _("不予报名")
 
 
-class CheckForm(forms.Form):
+class CheckSignUpsForm(forms.Form):
     """The form with a decision for each unchecked sign-up; only a clear match is preselected."""
 
     rest = forms.ChoiceField(
@@ -102,18 +102,18 @@ class CheckForm(forms.Form):
         ],
     )
 
-    def __init__(self, *args: Any, proposals: Sequence[Proposal], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, proposals: Sequence[ResidentMatch], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.proposals = proposals
         for one in proposals:
             self.fields[f"who{one.row.code}"] = forms.ChoiceField(
                 label=_("记作"),
-                choices=list(_list_answers(one)),
+                choices=list(_list_decision_choices(one)),
                 initial=str(one.clear.uuid) if one.clear else "",
                 required=False,
             )
 
-    def list_rows(self) -> list[tuple[Proposal, forms.BoundField]]:
+    def list_rows(self) -> list[tuple[ResidentMatch, forms.BoundField]]:
         """Return each sign-up with its field."""
         return [(one, self[f"who{one.row.code}"]) for one in self.proposals]
 
@@ -121,13 +121,13 @@ class CheckForm(forms.Form):
         """Return how many sign-ups have no preselected answer."""
         return sum(not one.clear for one in self.proposals)
 
-    def read_answers(self) -> dict[UUID, Answer]:
+    def read_answers(self) -> dict[UUID, CheckDecision]:
         """Return the decision for each sign-up, skipping any made after the page was opened."""
-        answers: dict[UUID, Answer] = {}
+        answers: dict[UUID, CheckDecision] = {}
         rest = self.cleaned_data["rest"]
         for one, field in self.list_rows():
             chosen = self.cleaned_data[field.name] or ("" if rest == "guest" and one.candidates else rest)
             if chosen and field.name in self.data:
-                people: dict[str, Answer] = {str(person.uuid): person for person in one.candidates}
-                answers[one.row.uuid] = people.get(chosen) or cast("Answer", chosen)
+                people: dict[str, CheckDecision] = {str(person.uuid): person for person in one.candidates}
+                answers[one.row.uuid] = people.get(chosen) or cast("CheckDecision", chosen)
         return answers

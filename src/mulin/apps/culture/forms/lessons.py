@@ -7,14 +7,14 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions.lessons import Words
+from mulin.apps.culture.actions.lessons import LessonContent
 from mulin.apps.culture.models import Activity
 from mulin.core.fields import TokenField
 from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
-class _Course(forms.ModelChoiceField):  # type: ignore[type-arg]
+class _CourseField(forms.ModelChoiceField):  # type: ignore[type-arg]
     """A choice field that identifies a course by its register number."""
 
     def prepare_value(self, value: Any) -> Any:
@@ -22,12 +22,12 @@ class _Course(forms.ModelChoiceField):  # type: ignore[type-arg]
         return value.number if isinstance(value, Activity) else value
 
 
-class WordsForm(forms.Form):
+class LessonContentForm(forms.Form):
     """The form for a lesson's title, teacher, course and text."""
 
     title = forms.CharField(label=_("标题"), max_length=60)
     teacher = forms.CharField(label=_("主讲人"), max_length=60, required=False, help_text=_("会公开，请先问本人。"))
-    course = _Course(
+    course = _CourseField(
         label=_("所属课程"),
         queryset=Activity.objects.none(),
         to_field_name="thread__number",
@@ -45,19 +45,19 @@ class WordsForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["course"].queryset = courses  # type: ignore[attr-defined]
 
-    def words(self) -> Words:
+    def words(self) -> LessonContent:
         """Return the cleaned data as a lesson's content."""
-        return Words(**{name: self.cleaned_data[name] for name in WordsForm.base_fields})
+        return LessonContent(**{name: self.cleaned_data[name] for name in LessonContentForm.base_fields})
 
 
-class BeginForm(PlaceChoicesMixin, WordsForm):
+class NewLessonForm(PlaceChoicesMixin, LessonContentForm):
     place = forms.ModelChoiceField(
         label=_("所属社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
     key = TokenField()
 
 
-class SaveForm(WordsForm):
+class EditLessonForm(LessonContentForm):
     """The form for editing a draft lesson, with the version that the edit is based on."""
 
     based_on = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
@@ -69,7 +69,7 @@ class RecordingForm(forms.Form):
     recording = forms.FileField(label=_("录像或录音"), widget=forms.FileInput(attrs={"accept": "video/*,audio/*"}))
 
 
-class PieceForm(forms.Form):
+class UploadChunkForm(forms.Form):
     """The form for one chunk of an upload; without a chunk it asks how many bytes have arrived."""
 
     size = forms.IntegerField(min_value=0)
@@ -84,7 +84,7 @@ class CaptionsForm(forms.Form):
     captions = forms.FileField(label=_("字幕文件"), help_text=_("SRT 或 VTT"), widget=forms.FileInput)
 
 
-class SendForm(forms.Form):
+class SubmitLessonForm(forms.Form):
     """The form for submitting a lesson for review, naming the residents in its recording if it has one."""
 
     shown = forms.CharField(
@@ -101,7 +101,7 @@ class SendForm(forms.Form):
             self.fields.clear()
 
 
-class NoteForm(forms.Form):
+class ReviewNoteForm(forms.Form):
     """The reviewer's note on what must change in a lesson."""
 
     note = forms.CharField(label=_("修改意见"), max_length=200)

@@ -12,12 +12,12 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.culture.actions.dates import MOST_HELPERS, When
-from mulin.apps.culture.actions.planning import LONGEST, Seats, Words
-from mulin.apps.culture.forms.step import Names, Step, lines
+from mulin.apps.culture.actions.dates import MOST_HELPERS, OccasionPlan
+from mulin.apps.culture.actions.planning import MAX_TEXT_LENGTH, ActivityDescription, PlaceSettings
+from mulin.apps.culture.forms.step import ActivityActionForm, NameResolver, build_textarea_field
 from mulin.apps.culture.models import Activity
-from mulin.apps.culture.policies import VERB
-from mulin.apps.culture.queries.activities import File
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import kinds, window, wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.core.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
@@ -43,7 +43,7 @@ ORGANISING = (
 )
 
 
-class _Rooms(forms.Form):
+class _RoomChoiceForm(forms.Form):
     """A base form with a choice of rooms, those of the activity's community first."""
 
     room = forms.ChoiceField(label=_("场地"), required=False)
@@ -59,7 +59,7 @@ class _Rooms(forms.Form):
         self.fields["room"].choices = [("", nowhere), *named]  # type: ignore[attr-defined]
 
 
-class _When(_Rooms):
+class _ScheduleForm(_RoomChoiceForm):
     """A base form for one date, or for the same hours in several consecutive weeks."""
 
     day = DayField(label=_("日期"))
@@ -71,12 +71,12 @@ class _When(_Rooms):
 
     WHEN = ("day", "starts", "ends", "weeks", "room", "spot", "helpers")
 
-    def when(self) -> list[When]:
+    def when(self) -> list[OccasionPlan]:
         """Return one planned occasion for each week."""
         data = self.cleaned_data
         days = [data["day"] + timedelta(weeks=week) for week in range(data.get("weeks") or 1)]
         return [
-            When(
+            OccasionPlan(
                 datetime.combine(day, data["starts"], ZONE),
                 datetime.combine(day, data["ends"], ZONE),
                 self.rooms.get(data["room"]),
@@ -87,11 +87,11 @@ class _When(_Rooms):
         ]
 
 
-class _Words(forms.Form):
+class _DescriptionForm(forms.Form):
     """A base form for an activity's description and leader."""
 
     title = forms.CharField(label=_("活动名称"), max_length=60)
-    text = lines(_("活动介绍"), LONGEST, 3, help_text=_("做什么、谁来教、要带什么"))
+    text = build_textarea_field(_("活动介绍"), MAX_TEXT_LENGTH, 3, help_text=_("做什么、谁来教、要带什么"))
     leader = forms.CharField(
         label=_("老师或带队人"),
         max_length=120,
@@ -105,12 +105,12 @@ class _Words(forms.Form):
 
     WORDS = ("title", "text", "needs", "rain_plan", "hope", "hoped")
 
-    def words(self) -> Words:
+    def words(self) -> ActivityDescription:
         """Return the cleaned data as an activity description."""
-        return Words(**{name: self.cleaned_data[name] for name in self.WORDS})
+        return ActivityDescription(**{name: self.cleaned_data[name] for name in self.WORDS})
 
 
-class NewForm(_Words, _When):
+class NewActivityForm(_DescriptionForm, _ScheduleForm):
     """The form for a new activity, or for a new part of `parent`."""
 
     key = TokenField(required=False)
@@ -132,30 +132,34 @@ class NewForm(_Words, _When):
         label=_("抽签用的一句话"),
         max_length=60,
         required=False,
-        help_text=_("事先公布，只留字和数字；空着就用“%(words)s”") % {"words": window.USUAL_WORDS},
+        help_text=_("事先公布，只留字和数字；空着就用“%(words)s”") % {"words": window.DEFAULT_DRAW_PHRASE},
     )
     then_post = forms.BooleanField(label=_("发布以后，接着发到群里"), required=False, initial=True)
 
     PARTS = (
         (_("基本信息"), ("kind", "title", "text", "place", "group", "leader", "leader_is")),
-        (_("时间和地点"), _When.WHEN),
+        (_("时间和地点"), _ScheduleForm.WHEN),
         (_("报名和名额（课程、邻里活动）"), ("places", "kept", "closes_at", "sentence")),
         (_("筹备和目标"), ("needs", "rain_plan", "hope", "hoped", "then_post")),
     )
 
     def __init__(self, *args: Any, viewer: Viewer, parent: Activity | None, today: date, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.viewer, self.parent, self.works = viewer, parent, viewer.can_somewhere(VERB)
-        near = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(viewer.build_scope_filter(VERB), kind__in=ORGANISING)
+        self.viewer, self.parent, self.works = viewer, parent, viewer.can_somewhere(RUN_PERMISSION)
+        near = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(
+            viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING
+        )
         if parent:  # any group may have a stall
             near |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
         self.groups = {str(row.uuid): row for row in Group.objects.filter(near, ended_on=None).order_by("kind", "pk")}
         homes = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
         self.homes = {row.path: row for row in homes}
-        own = [(path, row.title) for path, row in self.homes.items() if viewer.can(VERB, path)]
+        own = [(path, row.title) for path, row in self.homes.items() if viewer.can(RUN_PERMISSION, path)]
         groups: list[tuple[str, Any]] = [(key, row.title) for key, row in self.groups.items()]
         fields: dict[str, Any] = self.fields
-        fields["kind"].choices = [one for one in kinds.choices() if not (parent and kinds.KINDS[one[0]].whole)]
+        fields["kind"].choices = [
+            one for one in kinds.list_activity_kind_choices() if not (parent and kinds.KINDS[one[0]].whole)
+        ]
         fields["place"].choices = own
         fields["group"].required = not (self.works or parent)
         fields["group"].choices = groups if fields["group"].required else [("", _("社区主办")), *groups]
@@ -180,14 +184,14 @@ class NewForm(_Words, _When):
             "place": self.homes[path or get_community_path(group.place_path if group else "")],
             "when": self.when(),
             "group": group,
-            "leader": Names(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
+            "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
             "parent": self.parent,
-            "seats": Seats(data["places"], data["kept"] or 0, data["closes_at"], data["sentence"]),
+            "seats": PlaceSettings(data["places"], data["kept"] or 0, data["closes_at"], data["sentence"]),
             "key": data["key"],
         }
 
 
-class WordsForm(Step, _Words):
+class EditActivityForm(ActivityActionForm, _DescriptionForm):
     """The form for editing an activity's description and leader."""
 
     def prepare(self) -> None:
@@ -203,7 +207,7 @@ class WordsForm(Step, _Words):
         return {"words": self.words(), "leader": leader, "key": self.cleaned_data["key"]}
 
 
-class DatesForm(Step, _When):
+class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
     """The form for adding dates to an activity, prefilled from its last date."""
 
     def prepare(self) -> None:
@@ -227,7 +231,7 @@ class DatesForm(Step, _When):
         return {"when": self.when(), "key": self.cleaned_data["key"]}
 
 
-class MoveForm(DatesForm):
+class MoveOccasionForm(AddOccasionsForm):
     """The form for changing one occasion's time, place or number of helpers."""
 
     why = forms.CharField(
@@ -251,13 +255,13 @@ class MoveForm(DatesForm):
         }
 
 
-class WhyForm(Step):
+class CancelOccasionForm(ActivityActionForm):
     """The form for the public reason for cancelling an occasion."""
 
     why = forms.CharField(label=_("原因（公开）"), max_length=120)
 
 
-class DayForm(Step, _Rooms):
+class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
     """The form for moving or cancelling all of an activity's occasions on one day."""
 
     ALL = "all"
@@ -277,7 +281,9 @@ class DayForm(Step, _Rooms):
         days = dict.fromkeys(
             to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
         )
-        self.set_choices("day", [*((str(day), wording.weekday(day)) for day in days), (self.ALL, _("还没办的全部"))])
+        self.set_choices(
+            "day", [*((str(day), wording.format_day_with_weekday(day)) for day in days), (self.ALL, _("还没办的全部"))]
+        )
 
     def arguments(self) -> dict[str, Any]:
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""
@@ -289,7 +295,7 @@ class DayForm(Step, _Rooms):
         return {"day": day, "to": data["to"], "room": room, "why": data["why"], "key": data["key"]}
 
 
-class PlacesForm(Step):
+class PlaceCountsForm(ActivityActionForm):
     """The form for changing an activity's total and reserved places."""
 
     places = WholeNumberField(label=pgettext_lazy("activity", "名额"), min_value=1, max_value=MOST_PLACES)
@@ -305,7 +311,7 @@ class PlacesForm(Step):
         self.initial.update({"places": self.file.row.places, "kept": self.file.row.kept})
 
 
-class ClosingForm(Step):
+class SignUpDeadlineForm(ActivityActionForm):
     """The form for changing an activity's sign-up deadline."""
 
     closes_at = MomentField(label=_("报名截止时间"), help_text=_("最晚在头一次的前一天"))
@@ -315,7 +321,7 @@ class ClosingForm(Step):
         self.initial["closes_at"] = self.file.row.closes_at
 
 
-class MoneyForm(Step, money_forms.MoneyForm):
+class ActivityMoneyForm(ActivityActionForm, money_forms.MoneyForm):
     """The form for one actual or planned line of an activity's income or spending."""
 
     planned = forms.TypedChoiceField(
@@ -337,10 +343,10 @@ class MoneyForm(Step, money_forms.MoneyForm):
         }
 
 
-class CounterForm(Step, money_forms.MoneyReversalForm):
+class ReverseMoneyForm(ActivityActionForm, money_forms.MoneyReversalForm):
     """The form for reversing one of the activity's own lines of money."""
 
-    def __init__(self, *args: Any, file: File, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, file: ActivityDetails, **kwargs: Any) -> None:
         own = [row for row in file.money if row.thread_id == file.row.thread_id]
         super().__init__(*args, file=file, rows=own, **kwargs)
 
@@ -349,10 +355,12 @@ class CounterForm(Step, money_forms.MoneyReversalForm):
         return {"uuid": self.cleaned_data["line"], "why": self.cleaned_data["why"], "key": self.cleaned_data["key"]}
 
 
-class OutcomeForm(Step):
+class OutcomeForm(ActivityActionForm):
     """The form for the written outcome of a finished activity."""
 
-    outcome = lines(_("活动总结"), LONGEST, 4, required=True, help_text=_("人数、时间和钱会自己算出来，不用写"))
+    outcome = build_textarea_field(
+        _("活动总结"), MAX_TEXT_LENGTH, 4, required=True, help_text=_("人数、时间和钱会自己算出来，不用写")
+    )
 
     def prepare(self) -> None:
         """Prefill the activity's current outcome."""

@@ -11,13 +11,13 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.culture.actions.paper_sign_ups import takes_paper, types_paper
-from mulin.apps.culture.actions.rolls import MOST_GUESTS, Came
-from mulin.apps.culture.forms.step import Step, lines
+from mulin.apps.culture.actions.paper_sign_ups import can_add_paper_to_draw, may_enter_paper_sign_ups
+from mulin.apps.culture.actions.rolls import MAX_UNNAMED_ATTENDEES, Attendee
+from mulin.apps.culture.forms.step import ActivityActionForm, build_textarea_field
 from mulin.apps.culture.models import SignUp
-from mulin.apps.culture.policies import VERB
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import rolls
-from mulin.apps.culture.queries.activities import Slot, by_day
+from mulin.apps.culture.queries.activities import ProgrammeSlot, group_slots_by_day
 from mulin.apps.culture.rules import wording
 from mulin.core.fields import DayField, PhoneField, WholeNumberField
 from mulin.core.people.guests import GuestDetails
@@ -25,10 +25,10 @@ from mulin.core.people.models import Person
 from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import require
 
-MOST_GAPS = 40
+MAX_SHIFTS_SHOWN = 40
 
 
-class _Who(Step):
+class _ParticipantForm(ActivityActionForm):
     """A base form for who signs up: a resident herself, or the person named by a worker or organiser."""
 
     who = forms.CharField(
@@ -39,7 +39,7 @@ class _Who(Step):
     @property
     def for_others(self) -> bool:
         """Return whether the viewer may sign up other people."""
-        return self.runs or self.viewer.can_somewhere(VERB)
+        return self.runs or self.viewer.can_somewhere(RUN_PERMISSION)
 
     def prepare(self) -> None:
         """Ask for a name only if the viewer may sign up other people."""
@@ -55,7 +55,7 @@ class _Who(Step):
         """Return the person who signs up: the one named, or else the viewer."""
         if self.cleaned_data.get("who"):
             who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
-            hers = isinstance(who, Person) and self.viewer.can(VERB, who.place_path)
+            hers = isinstance(who, Person) and self.viewer.can(RUN_PERMISSION, who.place_path)
             require(hers or self.runs, _("这一位不在本社区的居民登记里，请办活动的社区替他报。"))
             return who
         if not self.viewer.person:
@@ -63,10 +63,10 @@ class _Who(Step):
         return Person.objects.get(uuid=self.viewer.person)
 
 
-class ComeForm(_Who):
+class SignUpForm(_ParticipantForm):
     """The form for signing up one person or a party to attend an activity."""
 
-    others = lines(
+    others = build_textarea_field(
         gettext_lazy("一起来的人"), 600, help_text=gettext_lazy("写名字，一行一位；不住这里的，名字后面写上电话")
     )
     kept = forms.BooleanField(
@@ -87,7 +87,7 @@ class ComeForm(_Who):
             del self.fields["kept"]
         if not (self.for_others and self.is_bound):
             del self.fields["namesake"], self.fields["same"]
-        if not takes_paper(self.file.row, self.viewer, self.file.now):
+        if not can_add_paper_to_draw(self.file.row, self.viewer, self.file.now):
             del self.fields["on_paper"]
 
     def arguments(self) -> dict[str, Any]:
@@ -99,7 +99,7 @@ class ComeForm(_Who):
         }
 
 
-class CounterComeForm(ComeForm):
+class CounterSignUpForm(SignUpForm):
     """The sign-up form of the counter's own page, where names are typed one after another."""
 
     def prepare(self) -> None:
@@ -108,7 +108,7 @@ class CounterComeForm(ComeForm):
         self.fields["who"].widget.attrs["autofocus"] = True
 
 
-class GiveBackForm(forms.Form):
+class CancelSignUpForm(forms.Form):
     """The form for cancelling the sign-up of a whole party or of one member."""
 
     only = forms.ChoiceField(label=gettext_lazy("取消谁的报名"), required=False)
@@ -119,16 +119,16 @@ class GiveBackForm(forms.Form):
         self.fields["only"].choices = choices  # type: ignore[attr-defined]
 
 
-class _Shifts(forms.RadioSelect):
+class _ShiftSelect(forms.RadioSelect):
     """Radio buttons for shifts, rendered by a single template because a festival has dozens."""
 
     template_name = "culture/shifts.html"
 
 
-class HelpForm(_Who):
+class ShiftSignUpForm(_ParticipantForm):
     """The form for taking a shift, at a given occasion or at any that still needs helpers."""
 
-    shift = forms.ChoiceField(label=gettext_lazy("帮哪一场"), widget=_Shifts)
+    shift = forms.ChoiceField(label=gettext_lazy("帮哪一场"), widget=_ShiftSelect)
     signed_on = DayField(
         label=gettext_lazy("纸上报名的日期"),
         required=False,
@@ -138,7 +138,11 @@ class HelpForm(_Who):
     def prepare(self) -> None:
         """Offer the open shifts; one that was filled meanwhile is refused by the action, with the reason."""
         super().prepare()
-        if self.occasion and self.occasion.starts_at <= self.file.now and types_paper(self.file.row, self.viewer):
+        if (
+            self.occasion
+            and self.occasion.starts_at <= self.file.now
+            and may_enter_paper_sign_ups(self.file.row, self.viewer)
+        ):
             self.fields["signed_on"].required = self.occasion.ends_at <= self.file.now
         else:
             del self.fields["signed_on"]
@@ -146,21 +150,21 @@ class HelpForm(_Who):
             del self.fields["shift"]
             return
         sent = self.data.get("shift")
-        shown = self.file.gaps[:MOST_GAPS]
+        shown = self.file.gaps[:MAX_SHIFTS_SHOWN]
         shown += [slot for slot in self.file.slots if sent and str(slot.row.uuid) == sent and slot not in shown]
         gap = _("还缺 %(n)s 位")
         days = [
             (
-                wording.weekday(day),
+                wording.format_day_with_weekday(day),
                 [(str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap % {'n': slot.gap}}") for slot in some],
             )
-            for day, some in by_day(shown)
+            for day, some in group_slots_by_day(shown)
         ]
         self.set_choices("shift", days)
         if len(shown) == 1:
             self.initial["shift"] = str(shown[0].row.uuid)
 
-    def _format_shift_label(self, slot: Slot) -> str:
+    def _format_shift_label(self, slot: ProgrammeSlot) -> str:
         return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
 
     def arguments(self) -> dict[str, Any]:
@@ -172,14 +176,16 @@ class HelpForm(_Who):
         return said | {"number": slot.activity.number, "order": slot.row.order}
 
 
-class RollForm(Step):
+class AttendanceForm(ActivityActionForm):
     """The form for typing in a paper attendance list; the template renders three buttons per person."""
 
     rest = forms.BooleanField(label=gettext_lazy("上面没有标的，都到了"), required=False)
-    others = lines(
+    others = build_textarea_field(
         gettext_lazy("未报名的到场人员"), 4000, help_text=gettext_lazy("写名字，一行一位；同名的写上门牌或卡号")
     )
-    guests = WholeNumberField(label=gettext_lazy("未留名的人数"), required=False, min_value=0, max_value=MOST_GUESTS)
+    guests = WholeNumberField(
+        label=gettext_lazy("未留名的人数"), required=False, min_value=0, max_value=MAX_UNNAMED_ATTENDEES
+    )
     signed = forms.BooleanField(required=False)
     based_on = forms.CharField(widget=forms.HiddenInput, required=False, max_length=40)
 
@@ -189,7 +195,7 @@ class RollForm(Step):
         row = self.file.row
         self.initial["guests"] = self.occasion.guests or None
         # On the field, so that a refused roll keeps its old version: its page shows her marks, not the colleague's.
-        self.fields["based_on"].initial = rolls.version(self.occasion)
+        self.fields["based_on"].initial = rolls.get_attendance_version(self.occasion)
         if (
             row.leader
             and row.traits.earns
@@ -203,10 +209,10 @@ class RollForm(Step):
             del self.fields["rest"]
 
     @cached_property
-    def lines(self) -> list[rolls.Line]:
+    def lines(self) -> list[rolls.AttendanceRow]:
         """Return the rows of the attendance list, with the submitted marks if there are any."""
         assert self.occasion is not None  # noqa: S101 - as above
-        found = rolls.lines(self.file.row, self.occasion)
+        found = rolls.list_attendance_rows(self.file.row, self.occasion)
         for line in found if self.is_bound else ():
             sent = self.data.get(f"m-{line.key}")
             line.mark = sent if sent in (rolls.THERE, rolls.AWAY, rolls.EXCUSED) else line.mark
@@ -220,7 +226,7 @@ class RollForm(Step):
         data, there = self.cleaned_data, {rolls.THERE, ""} if self.cleaned_data.get("rest") else {rolls.THERE}
         unmarked = [line.name for line in self.lines if line.sign_up and not line.mark and "" not in there]
         require(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
-        came: list[Came] = [line.who for line in self.lines if line.mark in there]
+        came: list[Attendee] = [line.who for line in self.lines if line.mark in there]
         listed = {build_name_key(line.name) for line in self.lines}
         for typed in self.names.resolve_names(data["others"], strangers=True):
             who = (

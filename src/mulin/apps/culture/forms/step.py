@@ -11,7 +11,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.apps.culture.queries.activities import File
+from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.fields import TokenField
@@ -25,19 +25,19 @@ from mulin.core.people.models import Person
 from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal, require
 
-BETWEEN = re.compile(r"[\n、，,；;]+")
-SEVERAL = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")
+NAME_SEPARATORS = re.compile(r"[\n、，,；;]+")
+SPACED_NAMES = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")
 BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]?\d{4}(?!\d))")
 MOST_NAMES = 200
 
 
-def lines(label: Any, most: int, rows: int = 2, **more: Any) -> forms.CharField:
+def build_textarea_field(label: Any, most: int, rows: int = 2, **more: Any) -> forms.CharField:
     """Build a multi-line text field, optional by default."""
     more.setdefault("required", False)
     return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **more)
 
 
-class Names:
+class NameResolver:
     """A resolver of typed names to residents or guests, limited to the people the viewer may find.
 
     A worker searches the residents of her place. With a neighbour card there is no search: whoever `runs` the activity
@@ -91,8 +91,12 @@ class Names:
     def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
         text = BEFORE_PHONE.sub(" ", text)
-        pieces = [piece.strip() for piece in BETWEEN.split(re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text))]
-        pieces = [name for piece in pieces for name in (piece.split() if SEVERAL.fullmatch(piece) else [piece]) if name]
+        pieces = [
+            piece.strip() for piece in NAME_SEPARATORS.split(re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text))
+        ]
+        pieces = [
+            name for piece in pieces for name in (piece.split() if SPACED_NAMES.fullmatch(piece) else [piece]) if name
+        ]
         require(len(pieces) <= MOST_NAMES, _("一次最多写 %(n)s 个名字。") % {"n": MOST_NAMES})
         return [self.resolve_name(piece, strangers=strangers) for piece in pieces]
 
@@ -109,7 +113,7 @@ class Names:
             if not phone and len(found := gate.filter_visible(known, self.viewer, "search")[:2]) == 1:
                 return found[0]
         bare = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
-        require(not BETWEEN.search(bare), _("这一格只写一位。"))
+        require(not NAME_SEPARATORS.search(bare), _("这一格只写一位。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
             return GuestDetails(parse_unregistered_name(bare) or bare.rstrip(" （("), phone)
         return self.resolve_name(typed, strangers=False)
@@ -123,17 +127,23 @@ class Names:
         return found
 
 
-class Step(forms.Form):
+class ActivityActionForm(forms.Form):
     """The base form of an action on an activity or one `occasion`; some fields depend on `runs`."""
 
     key = TokenField(required=False)
 
     def __init__(
-        self, *args: Any, file: File, viewer: Viewer, runs: bool = True, occasion: Occasion | None = None, **kwargs: Any
+        self,
+        *args: Any,
+        file: ActivityDetails,
+        viewer: Viewer,
+        runs: bool = True,
+        occasion: Occasion | None = None,
+        **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
         self.file, self.viewer, self.runs, self.occasion = file, viewer, runs, occasion
-        self.names = Names(viewer, file.row, runs=runs)
+        self.names = NameResolver(viewer, file.row, runs=runs)
         self.prepare()
 
     def prepare(self) -> None:

@@ -65,7 +65,7 @@ class Activity(models.Model):
         return self.thread.number
 
     @property
-    def traits(self) -> kinds.Kind:
+    def traits(self) -> kinds.ActivityKind:
         """Return the activity's kind, with flags such as whether sign-up is needed."""
         return kinds.KINDS[self.kind]
 
@@ -108,7 +108,7 @@ class Occasion(models.Model):
     @property
     def hours(self) -> str:
         """Return the start and end times, such as 09:00–11:00."""
-        return wording.hours(self.starts_at, self.ends_at)
+        return wording.format_time_range(self.starts_at, self.ends_at)
 
     @property
     def minutes(self) -> int:

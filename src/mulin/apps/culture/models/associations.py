@@ -99,6 +99,8 @@ class FilingRule(models.Model):
     set_at = models.DateTimeField()
 
     @property
-    def terms(self) -> filing.Terms:
+    def terms(self) -> filing.FilingRequirements:
         """Return the requirements as the value object that the pure rules use."""
-        return filing.Terms(self.starts_on, self.members, self.fen, tuple(self.papers.splitlines()), self.source)
+        return filing.FilingRequirements(
+            self.starts_on, self.members, self.fen, tuple(self.papers.splitlines()), self.source
+        )

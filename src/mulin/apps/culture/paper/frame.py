@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.queries.activities import File, Slot
+from mulin.apps.culture.queries.activities import ActivityDetails, ProgrammeSlot
 from mulin.apps.culture.rules import wording
 from mulin.core.language import format_short_date, is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
@@ -19,10 +19,10 @@ from mulin.engines.typeset import Block, Column, Facts, Poster, Table
 
 
 @dataclass
-class Frame:
+class ActivityPrintContext:
     """The context for an activity's PDFs: the activity and the URL of its page."""
 
-    file: File
+    file: ActivityDetails
     link: str
 
     @cached_property
@@ -44,21 +44,28 @@ class Frame:
         return Poster(kind=str(kind)[:24], blocks=blocks, number=row.number, signed=signed, **self.head, **usual | more)
 
 
-def dates(slots: Sequence[Slot]) -> Block:
+def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     """Build the PDF block of times and places: a few lines if all dates are alike, else a table."""
     on = [slot.row for slot in slots if not slot.row.cancelled]
     alike = {
-        (wording.hours(row.starts_at, row.ends_at), row.where, to_local_date(row.starts_at).weekday()) for row in on
+        (wording.format_time_range(row.starts_at, row.ends_at), row.where, to_local_date(row.starts_at).weekday())
+        for row in on
     }
     if len(on) == 1:
-        when = wording.span(on[0].starts_at, on[0].ends_at)
+        when = wording.format_day_and_hours(on[0].starts_at, on[0].ends_at)
         return Facts([(_("时间"), when), (_("地点"), on[0].where)], large=True)
     if len(alike) == 1 and len(on) == len(slots):
         days = _("、").join(format_short_date(to_local_date(row.starts_at)) for row in on[:100])
-        first = _("%(when)s 起，一共 %(n)s 次") % {"when": wording.span(on[0].starts_at, on[0].ends_at), "n": len(on)}
+        first = _("%(when)s 起，一共 %(n)s 次") % {
+            "when": wording.format_day_and_hours(on[0].starts_at, on[0].ends_at),
+            "n": len(on),
+        }
         return Facts([(_("时间"), first), (_("地点"), on[0].where), (_("日期"), days)])
     rows = [
-        [wording.span(row.starts_at, row.ends_at), f"{_('不办了')} {row.why}" if row.cancelled else row.where]
+        [
+            wording.format_day_and_hours(row.starts_at, row.ends_at),
+            f"{_('不办了')} {row.why}" if row.cancelled else row.where,
+        ]
         for row, *_rest in slots
     ]
     return Table([Column(_("时间"), 3), Column(_("地点"), 2)], rows)

@@ -6,10 +6,10 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Occasion, SignUp
-from mulin.apps.culture.paper.frame import Frame, dates
+from mulin.apps.culture.paper.frame import ActivityPrintContext, build_dates_block
 from mulin.apps.culture.queries import rolls
-from mulin.apps.culture.queries.activities import Slot
-from mulin.apps.culture.queries.lists import Party
+from mulin.apps.culture.queries.activities import ProgrammeSlot
+from mulin.apps.culture.queries.lists import SignUpParty
 from mulin.apps.culture.rules import wording
 from mulin.core.language import format_short_date
 from mulin.core.people.models import Proof
@@ -17,10 +17,10 @@ from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poster, Record, Signing
 
 State = SignUp.State
-ON_A_PAGE = 23  # lines of a roll
+ROWS_PER_PAGE = 23  # lines of a roll
 
 
-def slip(frame: Frame, party: Party) -> Poster:
+def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Poster:
     """Build a party's printed receipt, with the sign-up code in the largest type and what happens next."""
     file, head = frame.file, party.head
     row, stands = file.row, str(head.get_state_display())
@@ -30,25 +30,25 @@ def slip(frame: Frame, party: Party) -> Poster:
         stands = _("说好了来帮忙")
     elif head.state == State.ENTERED and row.closes_at:
         note = _("报名到 %(until)s。人多就抽签，第二天早上请到公告栏找这个号，社区也会通知您。")
-        note %= {"until": wording.moment(row.closes_at)}
+        note %= {"until": wording.format_weekday_and_time(row.closes_at)}
     elif head.state == State.OFFERED and head.offer_until:
-        note = _("请在 %(until)s 以前回话。") % {"until": wording.moment(head.offer_until)}
+        note = _("请在 %(until)s 以前回话。") % {"until": wording.format_weekday_and_time(head.offer_until)}
     elif head.state == State.WAITING:
         note = _("有人退出，社区会通知您。")
     who = _("、").join(one.who for one in party.shown if one in party.active or not party.active)
     blocks: list[Block] = [
         Facts([(_("活动"), row.title), (_("姓名"), who)]),
-        dates([slot for slot in own if slot.open] or own),
+        build_dates_block([slot for slot in own if slot.open] or own),
         Framed(stands, note, "warm"),
     ]
     title, link = _("报名号 %(code)s") % {"code": head.code}, f"{frame.link}?code={head.code}"
     return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫一扫，看有没有名额"))
 
 
-def roll(frame: Frame, occasion: Occasion) -> ListSheet:
+def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> ListSheet:
     """Build an occasion's attendance sheet for ticking by hand, in the same order as the entry form."""
     row = frame.file.row
-    lines = rolls.lines(row, occasion)
+    lines = rolls.list_attendance_rows(row, occasion)
     rows = [
         [line.name, (_("帮手") if line.sign_up.occasion_id else line.sign_up.code) if line.sign_up else "", *"□□□"]
         for line in lines
@@ -57,35 +57,35 @@ def roll(frame: Frame, occasion: Occasion) -> ListSheet:
     return ListSheet(
         title=_("点名册：%(title)s") % {"title": row.title},
         intro=[
-            f"{wording.span(occasion.starts_at, occasion.ends_at)} · {occasion.where} · {row.number}",
+            f"{wording.format_day_and_hours(occasion.starts_at, occasion.ends_at)} · {occasion.where} · {row.number}",
             _("每人打一个勾。没报名也来了的，写在后面的空行里。")
             + " "
-            + _("名单号 %(code)s") % {"code": rolls.stamp(lines)},
+            + _("名单号 %(code)s") % {"code": rolls.compute_attendance_checksum(lines)},
             _("老师或者带队的人签名：________________"),
         ],
         columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *marks],
         rows=rows,
-        blank_rows=max(ON_A_PAGE - len(rows), 3),
+        blank_rows=max(ROWS_PER_PAGE - len(rows), 3),
         row_mm=9,
         **frame.head,
     )
 
 
-def _planned(frame: Frame) -> list[Slot]:
+def _list_planned_occasions(frame: ActivityPrintContext) -> list[ProgrammeSlot]:
     return [slot for slot in (frame.file.coming or frame.file.slots) if not slot.row.cancelled]
 
 
-def helping(frame: Frame) -> QuerySet[SignUp]:
+def list_rostered_helpers(frame: ActivityPrintContext) -> QuerySet[SignUp]:
     """Return the helpers' sign-ups that appear on an activity's duty roster."""
-    there = SignUp.objects.filter(occasion__in=[slot.row for slot in _planned(frame)], state=State.IN)
+    there = SignUp.objects.filter(occasion__in=[slot.row for slot in _list_planned_occasions(frame)], state=State.IN)
     return there.select_related("person").order_by("pk")
 
 
-def tasks(frame: Frame) -> ListSheet:
+def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
     """Build the duty roster of an activity: each item's time, place, equipment and helpers."""
     file = frame.file
     helpers: dict[int | None, list[str]] = {}
-    for one in helping(frame):
+    for one in list_rostered_helpers(frame):
         helpers.setdefault(one.occasion_id, []).append(one.who)
     rows = [
         [
@@ -97,7 +97,7 @@ def tasks(frame: Frame) -> ListSheet:
                 [*helpers.get(slot.row.pk, ()), *([_("还缺 %(n)s 位") % {"n": slot.gap}] if slot.gap else ())]
             )[:2000],
         ]
-        for slot in _planned(frame)
+        for slot in _list_planned_occasions(frame)
     ]
     heads = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("要准备什么"), 6), (_("帮手"), 6))
     return ListSheet(
@@ -111,15 +111,18 @@ def tasks(frame: Frame) -> ListSheet:
     )
 
 
-def certificate(frame: Frame, proof: Proof, check: str) -> Record:
+def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: str) -> Record:
     """Build a certificate of sessions attended out of sessions held, with a link to verify its number."""
     held = sum(not slot.row.cancelled for slot in frame.file.slots)
     facts = [
         (_("姓名"), proof.person.name),
         (_("学的是"), frame.file.row.title),
-        (_("从哪天到哪天"), f"{wording.long_day(proof.first_on)} — {wording.long_day(proof.last_on)}"),
+        (
+            _("从哪天到哪天"),
+            f"{wording.format_date_with_year(proof.first_on)} — {wording.format_date_with_year(proof.last_on)}",
+        ),
         (_("到课的次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": held}),
-        (_("一共"), wording.length(proof.minutes)),
+        (_("一共"), wording.format_duration(proof.minutes)),
         (_("编号"), proof.number),
     ]
     return Record(

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.paper.frame import Frame, dates
+from mulin.apps.culture.paper.frame import ActivityPrintContext, build_dates_block
 from mulin.apps.culture.queries import lists
-from mulin.apps.culture.queries.activities import File, by_day
+from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
 from mulin.apps.culture.rules import wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.core import costs
@@ -19,23 +19,23 @@ from mulin.engines.sample.lots import SCRIPT
 from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, Paragraph, Poster, Table
 
 
-def _across(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
+def _arrange_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
     """Lay short table rows side by side, `times` to a line."""
     flat, width = [cell for row in cells for cell in row], len(cells[0]) * times
     return [(flat[at : at + width] + [""] * width)[:width] for at in range(0, len(flat), width)]
 
 
-def _programme(file: File) -> Iterator[Block]:
+def _build_programme_blocks(file: ActivityDetails) -> Iterator[Block]:
     own = [slot for slot in file.slots if slot.activity == file.row]
     shown = [slot for slot in own if slot in file.coming] or own
-    yield dates(shown)
+    yield build_dates_block(shown)
     parts = [slot for slot in (file.coming or file.slots) if slot.activity != file.row]
     ground = {slot.row.room_id for slot in shown}
-    for day, slots in by_day(parts):
-        yield Heading(wording.weekday(day))
+    for day, slots in group_slots_by_day(parts):
+        yield Heading(wording.format_day_with_weekday(day))
         rows = [
             [
-                wording.hours(slot.row.starts_at, slot.row.ends_at),
+                wording.format_time_range(slot.row.starts_at, slot.row.ends_at),
                 slot.activity.title,
                 _("取消了") if slot.row.cancelled else (slot.row.room_id in ground and slot.row.spot) or slot.row.where,
                 _("还缺 %(n)s 位") % {"n": slot.gap} if slot.gap else "",
@@ -45,18 +45,25 @@ def _programme(file: File) -> Iterator[Block]:
         yield Table([Column(_("时间"), 5), Column(_("项目"), 8), Column(_("地点"), 5), Column(_("帮手"), 4)], rows)
 
 
-def _signing(file: File) -> Iterator[Block]:
+def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
     row = file.row
     if row.places and row.closes_at and row.closes_at <= file.now:
         closed = _("报名已经截止。现在报，有空位就进，没有就排在候补的最后。")
         yield Framed(_("请先报名"), closed + _("扫码就能报，不用邻里卡；到窗口、打电话也行。"), "warm")
     elif row.places and row.closes_at:
-        said = {"n": row.places, "kept": row.kept, "until": wording.moment(row.closes_at), "words": row.words}
+        said = {
+            "n": row.places,
+            "kept": row.kept,
+            "until": wording.format_weekday_and_time(row.closes_at),
+            "words": row.words,
+        }
         note = _("扫码就能报，不用邻里卡；到窗口、打电话也行。") + (
             _("其中 %(kept)s 个留给没法报名的人。") % said if row.kept else ""
         )
         yield Framed(_("%(n)s 个名额，报名到 %(until)s") % said, note, "warm")
-        yield Paragraph("".join(wording.rule()) + _("抽签用“%(words)s”这句话和截止那天的校验码。") % said)
+        yield Paragraph(
+            "".join(wording.describe_lottery_rules()) + _("抽签用“%(words)s”这句话和截止那天的校验码。") % said
+        )
     elif row.traits.signs_up:
         yield Framed(_("请先报名"), _("扫码就能报，不用邻里卡；到窗口、打电话也行。"), "warm")
     elif file.parts_to_sign_up:
@@ -66,10 +73,14 @@ def _signing(file: File) -> Iterator[Block]:
         yield Framed(_("不用报名，来就是了"), tone="good")
 
 
-def notice(frame: Frame) -> list[Poster]:
+def build_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that says what is on, when and where, and how to take part."""
     file, row = frame.file, frame.file.row
-    blocks: list[Block] = [Paragraph(row.text), *_programme(file), *(_signing(file) if file.open else ())]
+    blocks: list[Block] = [
+        Paragraph(row.text),
+        *_build_programme_blocks(file),
+        *(_build_sign_up_blocks(file) if file.open else ()),
+    ]
     more = [(_("下雨怎么办"), row.rain_plan)] if row.rain_plan else []
     if gap := sum(slot.gap for slot in file.gaps):
         earns = _("帮忙的时间记进爱心储蓄卡。") if row.traits.earns else ""
@@ -78,12 +89,12 @@ def notice(frame: Frame) -> list[Poster]:
     return [frame.build_poster(row.traits.title, [*blocks, *([Facts(more)] if more else [])], scan=scan)]
 
 
-def draw(frame: Frame) -> list[Poster]:
+def build_draw_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the posters of a draw: the winning codes, the data to recompute it, and the script to do so."""
     row, sheets = frame.file.row, []
-    tickets = lists.tickets(row)
+    tickets = lists.list_lottery_tickets(row)
     if row.day_code:
-        lots = lists.drawn(row, tickets)
+        lots = lists.compute_draw(row, tickets)
         placed = sorted(lot.ticket.code for lot in lots if lot.placed)
         waiting = [lot.ticket.code for lot in lots if not lot.placed]
         said = {"n": sum(one.people for one in tickets), "places": row.drawn_for}
@@ -101,15 +112,18 @@ def draw(frame: Frame) -> list[Poster]:
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
     listed = [
         Facts([(_("抽签用的话"), row.words), (seed, row.day_code or unknown), (_("名额"), str(row.drawn_for))]),
-        Table(columns * 3, _across([[one.code, str(one.people), str(one.slips)] for one in tickets], 3)),
+        Table(columns * 3, _arrange_side_by_side([[one.code, str(one.people), str(one.slips)] for one in tickets], 3)),
         Paragraph(_("名单的 SHA-256，截止时记进了台账：")),
         Code(digest),
     ]
     sheets.append(frame.build_poster(_("报名的名单"), listed))  # type: ignore[arg-type]
-    return [*sheets, frame.build_poster(_("自己再算一遍"), [Paragraph(wording.method()), Code(SCRIPT)])]
+    return [
+        *sheets,
+        frame.build_poster(_("自己再算一遍"), [Paragraph(wording.describe_draw_algorithm()), Code(SCRIPT)]),
+    ]
 
 
-def account(frame: Frame) -> list[Poster]:
+def build_account_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that compares an activity's results with its plans and lists every sum of money."""
     file, row, outcome = frame.file, frame.file.row, frame.file.outcome
     real, planned = money.compute_money_totals(file.money), money.compute_money_totals(file.money, planned=True)
@@ -117,7 +131,7 @@ def account(frame: Frame) -> list[Poster]:
     rows = [
         [_("场次"), str(len(file.slots)), str(outcome.held)],
         [_("到场人次"), str(row.hoped or "—"), str(outcome.came)],
-        [_("帮手人次"), str(wanted), f"{outcome.shifts} · {wording.length(outcome.minutes)}"],
+        [_("帮手人次"), str(wanted), f"{outcome.shifts} · {wording.format_duration(outcome.minutes)}"],
         [_("收入"), costs.format_amount(planned.came), costs.format_amount(real.came)],
         [_("支出"), costs.format_amount(planned.went), costs.format_amount(real.went)],
     ]

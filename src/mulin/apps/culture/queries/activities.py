@@ -29,24 +29,29 @@ State = SignUp.State
 ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
 
 
-def family(activity: Activity) -> Q:
+def build_occasions_filter(activity: Activity) -> Q:
     """Build the filter for the occasions of an activity and of its parts."""
     if not activity.traits.whole:
         return Q(activity=activity)
     return Q(activity__in=Activity.objects.filter(Q(pk=activity.pk) | Q(parent=activity)))
 
 
-def counted(rows: QuerySet[SignUp] | QuerySet[Presence] | QuerySet[Occasion], by: str = "occasion") -> Coalesce:
+def build_count_subquery(
+    rows: QuerySet[SignUp] | QuerySet[Presence] | QuerySet[Occasion], by: str = "occasion"
+) -> Coalesce:
     """Build a subquery that counts the rows whose field `by` points to the outer row."""
     found = rows.filter(**{by: OuterRef("pk")}).order_by().values(by).annotate(n=Count("pk")).values("n")
     return Coalesce(Subquery(found), 0)
 
 
-_HELPING, _HELPED = counted(SignUp.objects.filter(state=State.IN)), counted(Presence.objects.filter(helped=True))
+_HELPING, _HELPED = (
+    build_count_subquery(SignUp.objects.filter(state=State.IN)),
+    build_count_subquery(Presence.objects.filter(helped=True)),
+)
 _OF_A_PART = ("title", "kind", "needs", "thread__number", "places", "closes_at")
 
 
-class Slot(NamedTuple):
+class ProgrammeSlot(NamedTuple):
     """An occasion in a programme, with the number of helpers who signed up and who helped."""
 
     row: Occasion
@@ -67,7 +72,7 @@ class Slot(NamedTuple):
         return counted_here and not (self.row.cancelled or self.row.rolled_at)
 
 
-class Outcome(NamedTuple):
+class AttendanceTotals(NamedTuple):
     """An activity's totals: occasions held and cancelled, attendances, shifts and their minutes."""
 
     held: int
@@ -78,14 +83,14 @@ class Outcome(NamedTuple):
 
 
 @dataclass
-class File:
+class ActivityDetails:
     """An activity with its lazily loaded programme, money and totals, as pages and PDFs use them."""
 
     row: Activity
     now: datetime
 
     @cached_property
-    def slots(self) -> list[Slot]:
+    def slots(self) -> list[ProgrammeSlot]:
         """Return the occasions of the activity and its parts, in order of time."""
         owners = {self.row.pk: self.row}
         if self.row.traits.whole:
@@ -93,18 +98,20 @@ class File:
             owners |= {part.pk: part for part in parts.only(*_OF_A_PART)}
         rows = Occasion.objects.filter(activity__in=list(owners)).annotate(helping=_HELPING, helped=_HELPED)
         return [
-            Slot(row, owners[row.activity_id], row.helping, row.helped, not row.cancelled and row.ends_at > self.now)
+            ProgrammeSlot(
+                row, owners[row.activity_id], row.helping, row.helped, not row.cancelled and row.ends_at > self.now
+            )
             for row in sorted(rows.select_related("room"), key=lambda row: (row.starts_at, row.pk))
         ]
 
     @cached_property
-    def coming(self) -> list[Slot]:
+    def coming(self) -> list[ProgrammeSlot]:
         """Return the occasions of today and later."""
         today = to_local_date(self.now)
         return [slot for slot in self.slots if to_local_date(slot.row.starts_at) >= today]
 
     @property
-    def past(self) -> list[Slot]:
+    def past(self) -> list[ProgrammeSlot]:
         """Return the occasions before today."""
         return self.slots[: len(self.slots) - len(self.coming)]
 
@@ -127,7 +134,10 @@ class File:
     @property
     def signing_notes(self) -> list[str]:
         """Return a sentence on how to sign up for each part that requires it."""
-        return [wording.signing(part.title, part.places, part.closes_at, self.now) for part in self.parts_to_sign_up]
+        return [
+            wording.describe_part_sign_up(part.title, part.places, part.closes_at, self.now)
+            for part in self.parts_to_sign_up
+        ]
 
     @cached_property
     def rooms(self) -> list[Facility]:
@@ -140,7 +150,7 @@ class File:
         return list(money.list_money_lines(*{self.row.thread, *(slot.activity.thread for slot in self.slots)}))
 
     @cached_property
-    def gaps(self) -> list[Slot]:
+    def gaps(self) -> list[ProgrammeSlot]:
         """Return the coming occasions that still need helpers."""
         return [slot for slot in self.coming if slot.gap]
 
@@ -150,9 +160,9 @@ class File:
         return any(slot.row.helpers_wanted for slot in self.slots if slot.activity == self.row)
 
     @cached_property
-    def outcome(self) -> Outcome:
+    def outcome(self) -> AttendanceTotals:
         """Return the activity's attendance and helper totals so far."""
-        return Outcome(
+        return AttendanceTotals(
             held=sum(slot.row.came > 0 for slot in self.slots),
             cancelled=sum(slot.row.cancelled for slot in self.slots),
             came=sum(slot.row.came for slot in self.slots),
@@ -161,12 +171,12 @@ class File:
         )
 
 
-def by_day(slots: list[Slot]) -> list[tuple[date, list[Slot]]]:
+def group_slots_by_day(slots: list[ProgrammeSlot]) -> list[tuple[date, list[ProgrammeSlot]]]:
     """Group a time-ordered programme by day."""
     return [(day, list(there)) for day, there in groupby(slots, key=lambda slot: to_local_date(slot.row.starts_at))]
 
 
-def read(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> File:
+def get_activity_or_404(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> ActivityDetails:
     """Return the details of the activity with this number, or raise 404.
 
     With the purpose `run`, only an organiser gets it. The row is annotated with the register's `head`.
@@ -175,10 +185,12 @@ def read(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> F
     row = gate.get_visible_or_404(annotate_register_head(rows), viewer, purpose, thread__number=number)
     if row.parent_id:  # few have one, and joining it costs every page
         row.parent = Activity.objects.select_related("thread", "leader").get(pk=row.parent_id)
-    return File(row, now)
+    return ActivityDetails(row, now)
 
 
-def listed(viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool = False) -> QuerySet[Activity]:
+def list_visible_activities(
+    viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool = False
+) -> QuerySet[Activity]:
     """Return coming activities with their next date, open sign-ups first; or past ones with their last date."""
     dates = Occasion.objects.filter(activity=OuterRef("pk"))
     ahead = dates.filter(cancelled=False, ends_at__gt=now)
@@ -189,21 +201,23 @@ def listed(viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool =
     rows = rows.filter(Exists(ahead)).annotate(
         at=Subquery(ahead.order_by("starts_at").values("starts_at")[:1]),
         later=~Q(stage=Activity.Stage.OPEN),
-        regular=Q(kind__in=kinds.having("regular")),
+        regular=Q(kind__in=kinds.list_kinds_with_trait("regular")),
     )
     return rows.order_by("later", "regular", "at", "pk")
 
 
-def short_of_helpers(now: datetime) -> QuerySet[Occasion]:
+def list_understaffed_occasions(now: datetime) -> QuerySet[Occasion]:
     """Return the coming occasions that have fewer helpers than they need."""
     rows = Occasion.objects.filter(cancelled=False, ends_at__gt=now, helpers_wanted__gt=0)
     return rows.alias(helping=_HELPING).filter(helping__lt=F("helpers_wanted"))
 
 
-def rooms_taken(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:
+def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:
     """Yield activities' room bookings for `places.bookings`; a part books in the name of its parent."""
     rows = Occasion.objects.filter(room__in=rooms, cancelled=False, starts_at__lt=last, ends_at__gt=first)
-    for room, starts, ends, number, title in rows.filter(activity__kind__in=kinds.having("takes_room")).values_list(
+    for room, starts, ends, number, title in rows.filter(
+        activity__kind__in=kinds.list_kinds_with_trait("takes_room")
+    ).values_list(
         "room",
         "starts_at",
         "ends_at",
@@ -213,7 +227,7 @@ def rooms_taken(rooms: Collection[int], first: datetime, last: datetime) -> Iter
         yield Booking(room, starts, ends, number, title)
 
 
-def shifts(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
+def list_shift_spans(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
     """Yield the times at which these people have shifts, for `people.availability`."""
     rows = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
     rows = rows.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)

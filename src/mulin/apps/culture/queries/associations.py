@@ -20,14 +20,16 @@ from mulin.core.records.models import Money
 from mulin.core.records.search import build_column_search_filter
 
 
-def rows() -> QuerySet[Association]:
+def get_association_queryset() -> QuerySet[Association]:
     """Return all associations with their thread, group and place loaded."""
     return Association.objects.select_related("thread", "group__place")
 
 
-def listed(viewer: Viewer, purpose: str, *, words: str = "", kind: str = "", place: str = "") -> QuerySet[Association]:
+def list_visible_associations(
+    viewer: Viewer, purpose: str, *, words: str = "", kind: str = "", place: str = ""
+) -> QuerySet[Association]:
     """Return matching associations by community and kind; sub-district ones appear under every community."""
-    found = gate.filter_visible(rows(), viewer, purpose)
+    found = gate.filter_visible(get_association_queryset(), viewer, purpose)
     if place:
         found = found.filter(Q(group__place_path__startswith=place) | Q(group__place__parent=None))
     if kind:
@@ -37,30 +39,32 @@ def listed(viewer: Viewer, purpose: str, *, words: str = "", kind: str = "", pla
     return found.order_by("group__place_path", "kind", "pk")
 
 
-def terms(step: str, day: date, rules: Iterable[FilingRule] | None = None) -> filing.Terms:
+def get_filing_requirements(
+    step: str, day: date, rules: Iterable[FilingRule] | None = None
+) -> filing.FilingRequirements:
     """Return a step's filing requirements on a day; pass all `rules` to avoid repeated queries."""
     begun = [one for one in (FilingRule.objects.all() if rules is None else rules) if one.starts_on <= day]
     row = max((one for one in begun if one.step == step), key=lambda one: (one.starts_on, one.pk), default=None)
-    return row.terms if row else filing.USUAL[step]
+    return row.terms if row else filing.DEFAULT_REQUIREMENTS[step]
 
 
-def members(association: Association) -> QuerySet[Membership]:
+def list_current_memberships(association: Association) -> QuerySet[Membership]:
     """Return an association's current members who still live here; the caller decides who sees the names."""
     return Membership.objects.filter(group=association.group, ends_on=None, person__left_on=None)
 
 
-def owing(year: int) -> Q:
+def build_owes_account_filter(year: int) -> Q:
     """Build the filter for associations that owe a year's account: active ones entered before its July."""
     return Q(state__in=filing.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
 
 
-def owes(association: Association, year: int) -> bool:
+def owes_annual_account(association: Association, year: int) -> bool:
     """Return whether an association must post an account for the year."""
     return association.state in filing.ACTIVE and association.thread.opened_at < start_of_day(date(year, 7, 1))
 
 
 @dataclass(frozen=True)
-class Year:
+class AnnualFigures:
     """An association's figures for one year; only occasions with recorded attendance count as held."""
 
     members: int
@@ -80,37 +84,37 @@ class Year:
         return [
             (_("成员人数"), str(self.members)),
             (_("活动次数"), str(self.held)),
-            (_("活动了几小时"), _hours(self.minutes)),
+            (_("活动了几小时"), _format_hours(self.minutes)),
             (_("到场人次"), str(self.came)),
             (_("来过的居民人数"), str(self.people)),
-            (_("义工帮忙几小时"), _hours(self.helped_minutes)),
-            (_("上年结余"), _yuan(self.fen_before)),
-            (_("收入"), _yuan(self.fen_in)),
-            (_("支出"), _yuan(self.fen_out)),
-            (_("结余"), _yuan(left)),
+            (_("义工帮忙几小时"), _format_hours(self.helped_minutes)),
+            (_("上年结余"), _format_signed_yuan(self.fen_before)),
+            (_("收入"), _format_signed_yuan(self.fen_in)),
+            (_("支出"), _format_signed_yuan(self.fen_out)),
+            (_("结余"), _format_signed_yuan(left)),
         ]
 
 
-def _hours(minutes: int) -> str:
+def _format_hours(minutes: int) -> str:
     return costs.format_hundredths((minutes * 10 + 30) // 60 * 10)
 
 
-def _yuan(fen: int) -> str:
+def _format_signed_yuan(fen: int) -> str:
     return f"−{costs.format_amount(-fen)}" if fen < 0 else costs.format_amount(fen)
 
 
-def posted(account: YearAccount) -> Year:
+def parse_posted_figures(account: YearAccount) -> AnnualFigures:
     """Return the figures stored in a posted annual account."""
-    return Year(**json.loads(account.figures))
+    return AnnualFigures(**json.loads(account.figures))
 
 
-def sums(association: Association) -> QuerySet[Money]:
+def list_association_money(association: Association) -> QuerySet[Money]:
     """Return the actual, not planned, lines of money of an association and its activities."""
     theirs = Activity.objects.filter(group=association.group).values("thread")
     return Money.objects.filter(Q(thread=association.thread) | Q(thread__in=theirs), planned=False)
 
 
-def counted(association: Association, year: int, today: date) -> Year:
+def compute_annual_figures(association: Association, year: int, today: date) -> AnnualFigures:
     """Compute an association's figures for a year from the records, in four queries.
 
     Members are counted on the year's last day, or today if the year is not over.
@@ -127,7 +131,7 @@ def counted(association: Association, year: int, today: date) -> Year:
     else:
         belonged = belonged.exclude(ends_on__lte=last).exclude(person__left_on__lte=last)
     fen = (
-        sums(association)
+        list_association_money(association)
         .filter(day__lt=after)
         .aggregate(
             came=Sum("fen", filter=Q(incoming=True, day__gte=first), default=0),
@@ -136,7 +140,7 @@ def counted(association: Association, year: int, today: date) -> Year:
             went_before=Sum("fen", filter=Q(incoming=False, day__lt=first), default=0),
         )
     )
-    return Year(
+    return AnnualFigures(
         members=belonged.aggregate(n=Count("person", distinct=True))["n"],
         held=len(occasions),
         minutes=sum(one.minutes for one in occasions),

@@ -20,13 +20,13 @@ from mulin.core.language import choose_localized_name
 from mulin.core.records.days import to_local_date
 
 
-class Dated(NamedTuple):
+class CalendarOccasion(NamedTuple):
     """An occasion as plain values for the calendar; `times` is how often a regular activity meets that month."""
 
     uid: str
     number: str
     title: str
-    kind: kinds.Kind
+    kind: kinds.ActivityKind
     starts: datetime
     ends: datetime
     room: tuple[str, str]
@@ -43,27 +43,31 @@ class Dated(NamedTuple):
         return f"{choose_localized_name(*self.room)} {self.spot}".strip()
 
 
-def _near(within: str) -> Q:
+def _build_community_filter(within: str) -> Q:
     """Build the filter for a community's activities plus those of the whole street."""
     return Q(activity__place_path__in=[within, within.partition("/")[0] + "/"]) if within else Q()
 
 
-def _dated(wanted: Q, most: int | None = None) -> list[Dated]:
+def _load_calendar_occasions(wanted: Q, most: int | None = None) -> list[CalendarOccasion]:
     rows = Occasion.objects.filter(wanted).order_by("starts_at", "pk")
     columns = ("activity__thread__number", "activity__title", "activity__kind", "starts_at", "ends_at")
     more = ("room__name", "room__name_en", "spot", "cancelled", "room__uuid", "activity__parent", "activity")
     return [
-        Dated(str(uuid), number, name, kinds.KINDS[kind], starts, ends, (room or "", english or ""), *rest)
+        CalendarOccasion(str(uuid), number, name, kinds.KINDS[kind], starts, ends, (room or "", english or ""), *rest)
         for uuid, number, name, kind, starts, ends, room, english, *rest in rows.values_list("uuid", *columns, *more)[
             :most
         ]
     ]
 
 
-def between(first: datetime, last: datetime, *, now: datetime, within: str = "") -> list[Dated]:
+def list_occasions_between(
+    first: datetime, last: datetime, *, now: datetime, within: str = ""
+) -> list[CalendarOccasion]:
     """Return the occasions in a period; a regular activity appears once a month, on its next or last date."""
-    found, months = [], dict[str, list[Dated]]()
-    for one in _dated(_near(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)):
+    found, months = [], dict[str, list[CalendarOccasion]]()
+    for one in _load_calendar_occasions(
+        _build_community_filter(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)
+    ):
         if one.kind.regular:
             day = to_local_date(one.starts)
             months.setdefault(f"{one.number}-{day.year}-{day.month}", []).append(one)
@@ -76,16 +80,20 @@ def between(first: datetime, last: datetime, *, now: datetime, within: str = "")
     return found
 
 
-def soon(now: datetime, until: datetime, *, within: str, most: int) -> list[Dated]:
+def list_next_occasions(now: datetime, until: datetime, *, within: str, most: int) -> list[CalendarOccasion]:
     """Return the next date of each of the next few activities, leaving out regular ones."""
-    wanted = _near(within) & Q(activity__parent=None, cancelled=False, ends_at__gt=now, starts_at__lt=until)
-    first: dict[str, Dated] = {}
-    for one in _dated(wanted & ~Q(activity__kind__in=kinds.having("regular")), most * 10):
+    wanted = _build_community_filter(within) & Q(
+        activity__parent=None, cancelled=False, ends_at__gt=now, starts_at__lt=until
+    )
+    first: dict[str, CalendarOccasion] = {}
+    for one in _load_calendar_occasions(
+        wanted & ~Q(activity__kind__in=kinds.list_kinds_with_trait("regular")), most * 10
+    ):
         first.setdefault(one.number, one)
     return list(first.values())[:most]
 
 
-def _is_inside(part: Dated, wholes: list[Dated]) -> bool:
+def _is_covered_by_parent(part: CalendarOccasion, wholes: list[CalendarOccasion]) -> bool:
     """Return whether a part needs no sign-up and falls within its festival's hours, so needs no own event."""
     around = (one for one in wholes if part.cancelled or not one.cancelled)
     return not part.kind.signs_up and any(one.starts <= part.starts and part.ends <= one.ends for one in around)
@@ -93,7 +101,10 @@ def _is_inside(part: Dated, wholes: list[Dated]) -> bool:
 
 def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar-feed event for each occasion from `since` on, except parts covered by their parent."""
-    found, dates = _dated(_near(within) & Q(starts_at__gte=since)), defaultdict[int | None, list[Dated]](list)
+    found, dates = (
+        _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since)),
+        defaultdict[int | None, list[CalendarOccasion]](list),
+    )
     for one in found:
         dates[one.activity].append(one)
     return [
@@ -110,5 +121,5 @@ def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
             cancelled=one.cancelled,
         )
         for one in found
-        if not _is_inside(one, dates[one.whole])
+        if not _is_covered_by_parent(one, dates[one.whole])
     ]

@@ -20,7 +20,7 @@ from mulin.engines import sample
 State = SignUp.State
 
 
-def parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
+def group_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
     """Group sign-ups by activity and code, keeping their order."""
     found: dict[tuple[int, str], list[SignUp]] = {}
     for row in rows:
@@ -28,7 +28,7 @@ def parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
     return list(found.values())
 
 
-def losses(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
+def count_lost_draws(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
     """Count each person's lost draws since she last had a place and missed every date without excuse."""
     lost = SignUp.objects.filter(person__in=people, lost=True)
     dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
@@ -44,29 +44,29 @@ def losses(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
     return found
 
 
-def tickets(activity: Activity) -> list[sample.Ticket]:
+def list_lottery_tickets(activity: Activity) -> list[sample.Ticket]:
     """Return the lottery tickets of the closed list, including people who have left or been erased since."""
     rows = activity.sign_ups.filter(slips__gt=0).values_list("code", "slips").annotate(people=Count("pk"))
     return sorted(sample.Ticket(code, people, slips) for code, slips, people in rows)
 
 
-def closing_day(activity: Activity) -> Day | None:
+def find_sealed_closing_day(activity: Activity) -> Day | None:
     """Return the register's day on which an activity's list closed, or None until that day is sealed."""
     return Day.objects.filter(date=activity.closed_on).first() if activity.closed_on else None
 
 
-def drawn(activity: Activity, listed: Iterable[sample.Ticket]) -> list[sample.Lot]:
+def compute_draw(activity: Activity, listed: Iterable[sample.Ticket]) -> list[sample.Lot]:
     """Compute an activity's draw from its published tickets, phrase and day code."""
     return sample.draw_lots(listed, activity.drawn_for, f"{activity.words}\n{activity.day_code}")
 
 
-def free(activity: Activity) -> int:
+def count_free_places(activity: Activity) -> int:
     """Count an activity's public places that are neither taken nor on offer."""
     taken = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED)).count()
     return (activity.places or 0) - activity.kept - taken
 
 
-class Sums(NamedTuple):
+class SignUpTotals(NamedTuple):
     """The numbers of people on a sign-up list: in all, with a place, waiting, and on reserved places."""
 
     all: int
@@ -75,7 +75,7 @@ class Sums(NamedTuple):
     kept: int
 
 
-def sums(activity: Activity) -> Sums:
+def compute_sign_up_totals(activity: Activity) -> SignUpTotals:
     """Count the people on an activity's list by state, without reading any name."""
     found = activity.sign_ups.filter(occasion=None, state__in=ACTIVE).aggregate(
         listed=Count("pk"),
@@ -83,10 +83,10 @@ def sums(activity: Activity) -> Sums:
         waiting=Count("pk", filter=Q(state=State.WAITING)),
         given=Count("pk", filter=Q(kept=True)),
     )
-    return Sums(found["listed"], found["placed"], found["waiting"], found["given"])
+    return SignUpTotals(found["listed"], found["placed"], found["waiting"], found["given"])
 
 
-class Party(NamedTuple):
+class SignUpParty(NamedTuple):
     """The sign-ups that share one code; `shown` are those whose names the viewer may read."""
 
     rows: list[SignUp]
@@ -103,7 +103,7 @@ class Party(NamedTuple):
         return ([row for row in self.rows if row.state == State.OFFERED] or self.active or self.rows)[0]
 
 
-def _with_names(rows: QuerySet[SignUp], viewer: Viewer) -> list[Party]:
+def _build_parties_for_viewer(rows: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
     """Group sign-ups into parties and mark the names that the viewer may read.
 
     Whoever may read a party's first person may also read its typed names, having written or been told them.
@@ -111,24 +111,24 @@ def _with_names(rows: QuerySet[SignUp], viewer: Viewer) -> list[Party]:
     seen = gate.filter_visible(SignUp.objects.filter(pk=OuterRef("pk")), viewer, "read")
     found = rows.select_related("person", "occasion", "activity__thread").annotate(seen=Exists(seen)).order_by("pk")
     return [
-        Party(
+        SignUpParty(
             some, [row for row in some if vars(row)["seen"] or (vars(some[0])["seen"] and (row.name or not row.person))]
         )
-        for some in parties(found)
+        for some in group_into_parties(found)
     ]
 
 
-def asked(activity: Activity, viewer: Viewer, code: str) -> list[Party]:
+def find_parties_for_viewer(activity: Activity, viewer: Viewer, code: str) -> list[SignUpParty]:
     """Return the party with this code, which anybody may look up, and the viewer's own here and in parts."""
     wanted = Q(activity=activity, code=code) if code else Q()
     if viewer.person:
         own = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)
         for key, parent, hers in own.values_list("activity", "activity__parent", "code"):
             wanted |= Q(activity=key, code=hers) if activity.pk in (key, parent) else Q()
-    return _with_names(SignUp.objects.filter(wanted), viewer) if wanted else []
+    return _build_parties_for_viewer(SignUp.objects.filter(wanted), viewer) if wanted else []
 
 
-def hers(viewer: Viewer, now: datetime) -> QuerySet[SignUp]:
+def list_own_upcoming_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[SignUp]:
     """Return the viewer's own sign-ups for activities and shifts that are still to come."""
     ahead = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
     coming = Q(occasion__ends_at__gt=now) | Q(Exists(ahead), occasion=None)

@@ -18,7 +18,7 @@ from mulin.core.records.days import to_local_date
 THERE, AWAY, EXCUSED = "1", "0", "2"  # the keys that are typed
 
 
-def key(row: SignUp | Presence) -> str:
+def get_attendee_key(row: SignUp | Presence) -> str:
     """Return a key that is the same for one person's sign-up and attendance row."""
     if row.person:
         return row.person.uuid.hex
@@ -26,12 +26,12 @@ def key(row: SignUp | Presence) -> str:
     return listed.uuid.hex if listed else build_name_key(row.name).encode().hex()
 
 
-def version(occasion: Occasion) -> str:
+def get_attendance_version(occasion: Occasion) -> str:
     """Return the version of an occasion's attendance list, to detect concurrent corrections."""
     return f"{occasion.rolled_at.timestamp():.6f}" if occasion.rolled_at else "new"
 
 
-def expected(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
+def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
     """Return an occasion's helpers, then the people with a place, in sign-up order; `names` loads persons."""
     here = Q(occasion=occasion.pk) | Q(occasion=None)
     rows = SignUp.objects.filter(here, activity=occasion.activity_id, state=SignUp.State.IN)
@@ -41,7 +41,7 @@ def expected(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
 
 
 @dataclass
-class Line:
+class AttendanceRow:
     """One person's row on an attendance list; `mark` is empty until attendance is first recorded."""
 
     key: str
@@ -68,7 +68,7 @@ class Line:
         return self.person is not None and not self.person.guest
 
 
-def _regulars(activity: Activity, occasion: Occasion) -> QuerySet[Person]:
+def _list_regular_attendees(activity: Activity, occasion: Occasion) -> QuerySet[Person]:
     """Return the people who attended earlier dates, and the members of a group that meets regularly."""
     day = to_local_date(occasion.starts_at)
     earlier = Presence.objects.filter(occasion__activity=activity, occasion__starts_at__lt=occasion.starts_at)
@@ -79,39 +79,41 @@ def _regulars(activity: Activity, occasion: Occasion) -> QuerySet[Person]:
     return Person.with_guests.filter(known, left_on=None).order_by("pk")
 
 
-def lines(activity: Activity, occasion: Occasion) -> list[Line]:
+def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[AttendanceRow]:
     """Return an occasion's attendance list, in the same order for paper and screen."""
-    found: dict[str, Line] = {}
+    found: dict[str, AttendanceRow] = {}
     unmarked = AWAY if occasion.rolled_at else ""
-    for row in expected(occasion):
+    for row in list_expected_sign_ups(occasion):
         mark = EXCUSED if str(occasion.order) in row.excused.split() else unmarked
-        found.setdefault(key(row), Line(key(row), row.who, row, mark))
-    for person in _regulars(activity, occasion):
-        found.setdefault(person.uuid.hex, Line(person.uuid.hex, person.name, person, unmarked))
+        found.setdefault(get_attendee_key(row), AttendanceRow(get_attendee_key(row), row.who, row, mark))
+    for person in _list_regular_attendees(activity, occasion):
+        found.setdefault(person.uuid.hex, AttendanceRow(person.uuid.hex, person.name, person, unmarked))
     there = occasion.presences.exclude(person=None, name="").select_related("person", "sign_up").order_by("pk")
     for one in there if occasion.rolled_at else ():
-        line = found.setdefault(key(one), Line(key(one), one.who, one.person or one.sign_up or one.name))
+        line = found.setdefault(
+            get_attendee_key(one), AttendanceRow(get_attendee_key(one), one.who, one.person or one.sign_up or one.name)
+        )
         line.mark, line.confirmed = THERE, bool(one.confirmer)
     return list(found.values())
 
 
-def stamp(found: list[Line]) -> str:
+def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
     """Compute a short code of an attendance list; if paper and screen differ, rows shifted since printing."""
     return canon.code(" ".join(line.key for line in found), 4)
 
 
-def unvouched() -> QuerySet[Presence]:
+def list_unconfirmed_shifts() -> QuerySet[Presence]:
     """Return the completed shifts that earn time-bank hours and still await confirmation."""
     rows = Presence.objects.filter(helped=True, confirmer="", person__guest=False, sign_up__isnull=False)
-    return rows.filter(occasion__activity__kind__in=kinds.having("earns"))
+    return rows.filter(occasion__activity__kind__in=kinds.list_kinds_with_trait("earns"))
 
 
-def unconfirmed(occasion: Occasion) -> QuerySet[Presence]:
+def list_occasion_unconfirmed_shifts(occasion: Occasion) -> QuerySet[Presence]:
     """Return one occasion's completed shifts that still await confirmation."""
-    return unvouched().filter(occasion=occasion).select_related("person", "sign_up").order_by("pk")
+    return list_unconfirmed_shifts().filter(occasion=occasion).select_related("person", "sign_up").order_by("pk")
 
 
-def attended(activity: Activity | int, person: Person | int | None = None) -> dict[int, list[Occasion]]:
+def list_attended_occasions(activity: Activity | int, person: Person | int | None = None) -> dict[int, list[Occasion]]:
     """Return the occasions that each person attended, in order of time; shifts as a helper do not count."""
     rows = Presence.objects.filter(occasion__activity=activity, person__isnull=False, helped=False)
     rows = rows.filter(person__merged_into=None)  # where two records were both marked present, one of them counts
@@ -121,16 +123,16 @@ def attended(activity: Activity | int, person: Person | int | None = None) -> di
     return {who: sorted(some, key=lambda one: one.starts_at) for who, some in found.items()}
 
 
-def minutes_today(proof: Proof) -> int | None:
+def recompute_certificate_minutes(proof: Proof) -> int | None:
     """Recompute a certificate's minutes from current attendance; return None if the names were erased."""
     activity = Activity.objects.get(thread=proof.thread_id)
-    if hers := attended(activity, proof.person_id).get(proof.person_id):
+    if hers := list_attended_occasions(activity, proof.person_id).get(proof.person_id):
         return sum(row.minutes for row in hers)
     rows = Presence.objects.filter(occasion__activity=activity)
     return None if rows.exists() and not rows.filter(person__isnull=False).exists() else 0
 
 
-class Taken(NamedTuple):
+class AttendedActivity(NamedTuple):
     """An activity that a person attended, with the number of sessions and total minutes."""
 
     activity: Activity
@@ -138,12 +140,12 @@ class Taken(NamedTuple):
     minutes: int
 
 
-def year_of(person: Person, first: datetime, last: datetime) -> list[Taken]:
+def list_attended_activities(person: Person, first: datetime, last: datetime) -> list[AttendedActivity]:
     """Return the activities a person attended in a period, latest first; shifts are left to the time bank."""
     rows = Presence.objects.filter(occasion__starts_at__gte=first, occasion__starts_at__lt=last)
     rows = rows.filter(person=person, helped=False)
-    found: dict[int, Taken] = {}
+    found: dict[int, AttendedActivity] = {}
     for row in rows.select_related("occasion__activity__thread").order_by("-occasion__starts_at"):
-        one = found.get(row.occasion.activity_id) or Taken(row.occasion.activity, 0, 0)
-        found[one.activity.pk] = Taken(one.activity, one.times + 1, one.minutes + row.occasion.minutes)
+        one = found.get(row.occasion.activity_id) or AttendedActivity(row.occasion.activity, 0, 0)
+        found[one.activity.pk] = AttendedActivity(one.activity, one.times + 1, one.minutes + row.occasion.minutes)
     return list(found.values())

@@ -10,13 +10,13 @@ from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal, require
 
-LARGEST = 2**20
+MAX_CAPTION_BYTES = 2**20
 _TIME = r"(?:([0-9]{1,2}):)?([0-5]?[0-9]):([0-5][0-9])[,.]([0-9]{1,3})"
 _TIMES = re.compile(rf"{_TIME}\s*-->\s*{_TIME}(?:\s.*)?")
 _MARKUP = re.compile(r"</?(?:[biuvc]|font)\b[^>]*>|\{\\[^}]*\}")
 
 
-def _decoded(data: bytes) -> str:
+def _decode_caption_file(data: bytes) -> str:
     wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     for encoding in ("utf-16",) if wide else ("utf-8-sig", "gb18030"):
         try:
@@ -26,24 +26,26 @@ def _decoded(data: bytes) -> str:
     return ""
 
 
-def _stamp(hours: str | None, minutes: str, seconds: str, thousandths: str) -> str:
+def _format_cue_time(hours: str | None, minutes: str, seconds: str, thousandths: str) -> str:
     return f"{int(hours or 0):02}:{int(minutes):02}:{seconds}.{thousandths:0<3}"
 
 
-def webvtt(data: bytes) -> str:
+def convert_to_webvtt(data: bytes) -> str:
     """Convert an uploaded caption file to WebVTT, keeping only each cue's times and plain text.
 
-    >>> webvtt("1\\n00:00:01,5 --> 00:00:03,000\\n<i>大家好</i>\\n".encode("gbk")).split("\\n")
+    >>> convert_to_webvtt("1\\n00:00:01,5 --> 00:00:03,000\\n<i>大家好</i>\\n".encode("gbk")).split("\\n")
     ['WEBVTT', '', '00:00:01.500 --> 00:00:03.000', '大家好', '']
     """  # noqa: D301 - the doctest writes line ends
-    require(len(data) <= LARGEST, _("字幕文件太大了，最多 1 MB。"))
-    lines = [line.strip() for line in _decoded(data).splitlines()]
+    require(len(data) <= MAX_CAPTION_BYTES, _("字幕文件太大了，最多 1 MB。"))
+    lines = [line.strip() for line in _decode_caption_file(data).splitlines()]
     cues: list[list[str]] = []
     inside = False
     for number, line in enumerate(lines, 1):
         if "-->" in line:
             found = _TIMES.fullmatch(line)
-            times = (_stamp(*found.groups()[:4]), _stamp(*found.groups()[4:])) if found else ("", "")
+            times = (
+                (_format_cue_time(*found.groups()[:4]), _format_cue_time(*found.groups()[4:])) if found else ("", "")
+            )
             # Zero-padded times compare correctly as text; an unreadable line gives two empty strings and fails
             # too.
             if times[0] >= times[1]:

@@ -6,7 +6,7 @@ from mulin import canon
 from mulin.core import typed
 
 
-def read_code(text: str) -> str:
+def parse_sign_up_code(text: str) -> str:
     """Normalise a typed or dictated sign-up code."""
     # When digits are read aloud, 1 is spoken as 幺.
     return canon.read_code(typed.convert_chinese_numerals(text[:40].replace("幺", "一")))[:8]

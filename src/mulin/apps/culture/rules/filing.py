@@ -28,10 +28,10 @@ STEPS: dict[str, dict[str, str]] = {
 }
 
 
-def fold(verbs: Iterable[str]) -> str:
+def fold_association_state(verbs: Iterable[str]) -> str:
     """Return an association's state after these entry types, ignoring those that are not transitions.
 
-    >>> fold(["association_begun", "association_registered", "money", "association_asleep", "association_woke"])
+    >>> fold_association_state(["association_begun", "association_registered", "money", "association_asleep", "association_woke"])
     'registered'
     """
     state = before = ""
@@ -43,7 +43,7 @@ def fold(verbs: Iterable[str]) -> str:
 
 
 @dataclass(frozen=True)
-class Terms:
+class FilingRequirements:
     """The requirements of a filing step from a given day: members, funds in fen, documents and legal source."""
 
     starts_on: date
@@ -59,8 +59,8 @@ class Terms:
 
 
 # Until a sub-district enters its own. Their words stand in the register, so they are Chinese.
-USUAL = {
-    FILED: Terms(
+DEFAULT_REQUIREMENTS = {
+    FILED: FilingRequirements(
         date(1998, 10, 25),
         10,
         0,
@@ -73,7 +73,7 @@ USUAL = {
         ),
         gettext_noop("本地做法，不是法律的要求；各地不同，请照本地民政部门的办法改"),
     ),
-    REGISTERED: Terms(
+    REGISTERED: FilingRequirements(
         date(1998, 10, 25),
         50,
         30_000_00,
@@ -90,7 +90,9 @@ USUAL = {
 }
 
 
-def need_met(terms: Terms, *, members: int, fen: int, papers: Collection[str]) -> None:
+def require_filing_requirements_met(
+    terms: FilingRequirements, *, members: int, fen: int, papers: Collection[str]
+) -> None:
     """Refuse unless the filing requirements are met, naming everything that is missing."""
     lacks = []
     if members < terms.members:
@@ -114,30 +116,38 @@ EXCLUDED = gettext_lazy(
     "居（村）委会的机构、业委会、楼栋自治组织和营利的组织都不算社团（参照《四川省社区社会组织登记备案管理暂行办法》第二条）。"
     "请把它记在“单位和组织”里，它照样可以办活动。"
 )
-_NO_CLUB = re.compile(r"(居委会?|村委会?|业委会|[居村]民委员会|业主委员会|公司|超市|商行|药房|物业|店)(\([^()]*\))?$")
+_INELIGIBLE_NAME = re.compile(
+    r"(居委会?|村委会?|业委会|[居村]民委员会|业主委员会|公司|超市|商行|药房|物业|店)(\([^()]*\))?$"
+)
 
 
-def need_neighbours(founders: str, name: str) -> None:
+def require_resident_founders(founders: str, name: str) -> None:
     """Refuse a committee or business as an association, judged by its founders and the end of its name."""
-    require(founders == NEIGHBOURS and not _NO_CLUB.search(typed.normalize_input(name).strip()), EXCLUDED)
+    require(founders == NEIGHBOURS and not _INELIGIBLE_NAME.search(typed.normalize_input(name).strip()), EXCLUDED)
 
 
-_SIGNS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
+_CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 
 
-def credit_code(text: str) -> str:
+def parse_credit_code(text: str) -> str:
     """Normalise and validate a social organisation's unified social credit code (GB 32100-2015)."""
     code = re.sub(r"[\s-]", "", typed.normalize_input(text)).upper()
-    require(re.fullmatch(f"[{_SIGNS}]{{18}}", code), _("统一社会信用代码是 18 位数字和字母，里面没有 I、O、S、V、Z。"))
-    require(code[-1] == check_sign(code[:-1]), _("这个代码抄错了一位，请对着登记证书再看一遍。"))
+    require(
+        re.fullmatch(f"[{_CREDIT_CODE_ALPHABET}]{{18}}", code),
+        _("统一社会信用代码是 18 位数字和字母，里面没有 I、O、S、V、Z。"),
+    )
+    require(code[-1] == compute_credit_check_character(code[:-1]), _("这个代码抄错了一位，请对着登记证书再看一遍。"))
     require(code[0] == "5", _("这不是民政部门发的代码。社会组织的代码是 5 开头的，公司是 9 开头的。"))
     return code
 
 
-def check_sign(first: str) -> str:
+def compute_credit_check_character(first: str) -> str:
     """Compute the check character of a unified social credit code from its first 17 characters.
 
-    >>> check_sign("91350100M000100Y4")
+    >>> compute_credit_check_character("91350100M000100Y4")
     '3'
     """
-    return _SIGNS[-sum(_SIGNS.index(sign) * 3**place for place, sign in enumerate(first)) % len(_SIGNS)]
+    return _CREDIT_CODE_ALPHABET[
+        -sum(_CREDIT_CODE_ALPHABET.index(sign) * 3**place for place, sign in enumerate(first))
+        % len(_CREDIT_CODE_ALPHABET)
+    ]

@@ -9,7 +9,7 @@ from django.utils.translation import pgettext_lazy
 
 
 @dataclass(frozen=True)
-class Kind:
+class ActivityKind:
     """A kind of activity, with the flags that decide how activities of this kind behave.
 
     Attributes
@@ -41,28 +41,28 @@ class Kind:
 KINDS = {
     kind.code: kind
     for kind in (
-        Kind("course", pgettext_lazy("activity", "科普大学课程"), signs_up=True, learning=True),
-        Kind("lecture", pgettext_lazy("activity", "讲座"), learning=True),
-        Kind("outing", pgettext_lazy("activity", "邻里活动"), signs_up=True),
-        Kind("festival", pgettext_lazy("activity", "睦邻节"), whole=True),
-        Kind("campaign", pgettext_lazy("activity", "公益行动"), whole=True),
-        Kind("show", pgettext_lazy("activity", "节目")),
-        Kind("stall", pgettext_lazy("activity", "摊位")),
-        Kind("practice", pgettext_lazy("activity", "社团日常活动"), earns=False, regular=True),
-        Kind("shift", pgettext_lazy("activity", "志愿值班"), regular=True, takes_room=False),
+        ActivityKind("course", pgettext_lazy("activity", "科普大学课程"), signs_up=True, learning=True),
+        ActivityKind("lecture", pgettext_lazy("activity", "讲座"), learning=True),
+        ActivityKind("outing", pgettext_lazy("activity", "邻里活动"), signs_up=True),
+        ActivityKind("festival", pgettext_lazy("activity", "睦邻节"), whole=True),
+        ActivityKind("campaign", pgettext_lazy("activity", "公益行动"), whole=True),
+        ActivityKind("show", pgettext_lazy("activity", "节目")),
+        ActivityKind("stall", pgettext_lazy("activity", "摊位")),
+        ActivityKind("practice", pgettext_lazy("activity", "社团日常活动"), earns=False, regular=True),
+        ActivityKind("shift", pgettext_lazy("activity", "志愿值班"), regular=True, takes_room=False),
     )
 }
 
 
-def choices() -> list[tuple[str, str | Promise]]:
+def list_activity_kind_choices() -> list[tuple[str, str | Promise]]:
     """Return the codes and titles of the activity kinds, as form choices."""
     return [(kind.code, kind.title) for kind in KINDS.values()]
 
 
-def having(trait: str) -> list[str]:
+def list_kinds_with_trait(trait: str) -> list[str]:
     """Return the codes of the activity kinds that have a trait.
 
-    >>> having("learning")
+    >>> list_kinds_with_trait("learning")
     ['course', 'lecture']
     """
     return [kind.code for kind in KINDS.values() if getattr(kind, trait)]

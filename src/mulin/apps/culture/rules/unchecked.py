@@ -5,10 +5,10 @@ from __future__ import annotations
 MOST_UNCHECKED = 300  # on one list, whether they count or not
 
 
-def compute_limit(places: int) -> int:
+def compute_unchecked_limit(places: int) -> int:
     """Return how many unchecked sign-ups count on a list: a quarter of its places, rounded up, and never all.
 
-    >>> [compute_limit(places) for places in (1, 2, 4, 5, 20, 21)]
+    >>> [compute_unchecked_limit(places) for places in (1, 2, 4, 5, 20, 21)]
     [0, 1, 1, 2, 5, 6]
     """
     return max(0, min((places + 3) // 4, places - 1))

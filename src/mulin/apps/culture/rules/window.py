@@ -10,24 +10,27 @@ from django.utils.translation import gettext as _
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import require
 
-USUAL_WORDS = "远亲不如近邻"
-LONGEST = 40
+DEFAULT_DRAW_PHRASE = "远亲不如近邻"
+MAX_PHRASE_LENGTH = 40
 LARGEST_PARTY = 8
 
 
-def usual_end(first: datetime, now: datetime) -> datetime | None:
+def compute_default_deadline(first: datetime, now: datetime) -> datetime | None:
     """Return 17:00 three, two or one days before the first date, the earliest still six hours away, or None."""
     ends = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
     return next((end for end in ends if end >= now + timedelta(hours=6)), None)
 
 
-def sentence(typed: str) -> str:
+def normalize_draw_phrase(typed: str) -> str:
     """Reduce the draw's phrase to letters and digits, so that it can be copied from a poster in only one way.
 
-    >>> sentence("活到老， 学到老！２０２６"), sentence("")
+    >>> normalize_draw_phrase("活到老， 学到老！２０２６"), normalize_draw_phrase("")
     ('活到老学到老2026', '远亲不如近邻')
     """
     kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed) if sign.isalnum())
     require(kept or not typed.strip(), _("抽签用的话里要有字。"))
-    require(len(kept) <= LONGEST, _("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": LONGEST, "now": len(kept)})
-    return kept or USUAL_WORDS
+    require(
+        len(kept) <= MAX_PHRASE_LENGTH,
+        _("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": MAX_PHRASE_LENGTH, "now": len(kept)},
+    )
+    return kept or DEFAULT_DRAW_PHRASE

@@ -11,42 +11,42 @@ from mulin.core.language import format_short_date, is_english_active
 from mulin.core.records.days import ZONE, to_local_date
 
 
-def hours(starts: datetime, ends: datetime) -> str:
+def format_time_range(starts: datetime, ends: datetime) -> str:
     """Format two times of day as "09:00–11:00" in local time."""
     return f"{starts.astimezone(ZONE):%H:%M}–{ends.astimezone(ZONE):%H:%M}"
 
 
-def weekday(day: date) -> str:
+def format_day_with_weekday(day: date) -> str:
     """Format a date with its weekday, such as 11月24日 星期二."""
     return f"{format_short_date(day)} {dateformat.format(day, 'l')}"
 
 
-def moment(at: datetime) -> str:
+def format_weekday_and_time(at: datetime) -> str:
     """Format a date and time with the weekday, such as 11月24日 星期二 17:00."""
-    return f"{weekday(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"
+    return f"{format_day_with_weekday(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"
 
 
-def signing(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
+def describe_part_sign_up(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
     """Return the sentence saying that a part of a festival requires sign-up, and until when."""
     if not (places and closes_at):
         return _("“%(title)s”要先报名。") % {"title": title}
-    said = {"title": title, "n": places, "until": moment(closes_at)}
+    said = {"title": title, "n": places, "until": format_weekday_and_time(closes_at)}
     if closes_at <= now:
         return _("“%(title)s”只有报上名的能参加；报名已经截止，现在报要看有没有空位。") % said
     return _("“%(title)s”要先报名：%(n)s 个名额，报名到 %(until)s，人多就抽签。") % said
 
 
-def span(starts: datetime, ends: datetime) -> str:
+def format_day_and_hours(starts: datetime, ends: datetime) -> str:
     """Format an occasion's day and hours, such as 11月24日 星期二 09:00–11:00."""
-    return f"{weekday(to_local_date(starts))} {hours(starts, ends)}"
+    return f"{format_day_with_weekday(to_local_date(starts))} {format_time_range(starts, ends)}"
 
 
-def long_day(day: date) -> str:
+def format_date_with_year(day: date) -> str:
     """Format a date with its year, for documents that are kept."""
     return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
 
 
-def length(minutes: int) -> str:
+def format_duration(minutes: int) -> str:
     """Format minutes as hours and minutes, such as 2 小时 30 分钟."""
     whole, rest = divmod(minutes, 60)
     if rest and not whole:
@@ -55,7 +55,7 @@ def length(minutes: int) -> str:
     return _("%(h)s 小时 %(m)s 分钟") % said if rest else _("%(h)s 小时") % said
 
 
-def rule() -> list[str]:
+def describe_lottery_rules() -> list[str]:
     """Return the published sentences that explain how places are allotted."""
     return [
         _("先报后报一样，窗口报和手机报一样。名额够，人人都有；不够，就抽签。"),
@@ -68,7 +68,7 @@ def rule() -> list[str]:
     ]
 
 
-def method() -> str:
+def describe_draw_algorithm() -> str:
     """Return the draw's algorithm in words, for anybody who wants to write their own script."""
     return _(
         "每支签是一个 SHA-256：抽签的话、校验码、报名号、第几支（从 1 起），各占一行，UTF-8，末尾不换行。"
@@ -81,7 +81,7 @@ def describe_consent() -> str:
     return _("报名就是同意社区用姓名、门牌和电话核对身份、联系您。这些都不公开。不满十四周岁的，请由家长来报。")
 
 
-def describe_limit(limit: int | None) -> str:
+def describe_unchecked_limit(limit: int | None) -> str:
     """Return the sentence on how many unchecked sign-ups count, or an empty string if all do."""
     if limit is None:
         return ""

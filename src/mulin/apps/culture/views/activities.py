@@ -22,15 +22,15 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.culture import policies
 from mulin.apps.culture.actions import rolls, signing
 from mulin.apps.culture.arrangements import has_closed_room
-from mulin.apps.culture.forms.signing import ComeForm, HelpForm
+from mulin.apps.culture.forms.signing import ShiftSignUpForm, SignUpForm
 from mulin.apps.culture.models import Activity, Presence
 from mulin.apps.culture.queries import activities, lists
-from mulin.apps.culture.queries.activities import File, by_day
+from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
 from mulin.apps.culture.rules import kinds, wording
-from mulin.apps.culture.rules.codes import read_code
+from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.apps.culture.views import cardless
-from mulin.apps.culture.views.steps import Offer, Steps
+from mulin.apps.culture.views.steps import ActivityPageForms, FormSpec
 from mulin.core import gate
 from mulin.core.exports import NOBODY, mark_as_download
 from mulin.core.gate import ANONYMOUS, Viewer
@@ -47,65 +47,65 @@ from mulin.engines import sample
 from mulin.engines.sample.lots import SCRIPT
 
 ROWS, MOST_DATES, MOST_CODES = 20, 60, 300
-OFFERS: dict[str, Offer] = {
-    "come": (gettext_lazy("报名参加"), ComeForm, signing.sign_up),
-    "help": (gettext_lazy("报名帮忙"), HelpForm, signing.help_at),
+SIGN_UP_FORMS: dict[str, FormSpec] = {
+    "come": (gettext_lazy("报名参加"), SignUpForm, signing.sign_up_party),
+    "help": (gettext_lazy("报名帮忙"), ShiftSignUpForm, signing.sign_up_helpers),
 }
 
 
-def _listing(request: Request) -> dict[str, Any]:
+def _build_list_context(request: Request) -> dict[str, Any]:
     """Return the context for one page of activities, with its filters."""
     asked, places = request.GET, list(list_communities())
-    rows = activities.listed(request.viewer, timezone.now(), over=bool(asked.get("over")))
+    rows = activities.list_visible_activities(request.viewer, timezone.now(), over=bool(asked.get("over")))
     place = next((one for one in places if one.path == asked.get("place")), None)
     kind = asked.get("kind", "") if asked.get("kind") in kinds.KINDS else ""
     if place:
         rows = rows.filter(place_path__in=[place.path, place.path.partition("/")[0] + "/"])
     rows = rows.filter(kind=kind) if kind else rows.filter(parent=None)  # a stall is found under its festival
     shown = Paginator(rows, ROWS).get_page(asked.get("page"))
-    return {"page": shown, "places": places, "place": place, "kinds": kinds.choices(), "kind": kind}
+    return {"page": shown, "places": places, "place": place, "kinds": kinds.list_activity_kind_choices(), "kind": kind}
 
 
 @declare_page_access(everybody=True)
-def every(request: Request) -> HttpResponse:
+def list_activities(request: Request) -> HttpResponse:
     """List the activities; a signed-in resident first sees her own sign-ups and a link to those she runs."""
     viewer, now = request.viewer, timezone.now()
-    context = _listing(request)
+    context = _build_list_context(request)
     if viewer.person:
-        context["hers"] = lists.hers(viewer, now)[:ROWS]
+        context["hers"] = lists.list_own_upcoming_sign_ups(viewer, now)[:ROWS]
     if (viewer.person or viewer.groups) and not viewer.grants:
         context["runs"] = (
             list_groups_managed_by(viewer, to_local_date(now)).exists()
-            or policies.run(viewer, to_local_date(now)).exists()
+            or policies.list_activities_run_by(viewer, to_local_date(now)).exists()
         )
     return render(request, "culture/activities.html", context)
 
 
-def _button(request: Request, file: File) -> HttpResponse:
+def _handle_button_post(request: Request, file: ActivityDetails) -> HttpResponse:
     """Handle a button that accepts an offered place, cancels a sign-up or requests a certificate."""
-    viewer, do, code = request.viewer, request.POST["do"], read_code(request.POST.get("code", ""))
+    viewer, do, code = request.viewer, request.POST["do"], parse_sign_up_code(request.POST.get("code", ""))
     how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
     with refusal_as_message(request):
         if do == "accept":
-            signing.accept(code=code, **how)
+            signing.accept_offered_place(code=code, **how)
             messages.success(request, _("名额定下了。"))
         elif do == "give_back":
-            signing.give_back(code=code, only=request.POST.get("only", ""), **how)
+            signing.cancel_sign_up(code=code, only=request.POST.get("only", ""), **how)
             messages.success(request, _("退掉了，谢谢您说一声。"))
         elif viewer.person:
-            rolls.certify(person=Person.objects.get(uuid=viewer.person), **how)
+            rolls.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **how)
             return redirect("culture:paper", file.row.number, "certificate")
         else:
             raise Http404
     return redirect(f"{request.path}?code={code}" if code else request.path)
 
 
-def _draw(row: Activity) -> dict[str, Any]:
+def _build_draw_context(row: Activity) -> dict[str, Any]:
     """Return the closed list's hash and size, with the recomputed result of the draw."""
     if row.stage not in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
         return {}
-    tickets = lists.tickets(row)
-    lots = lists.drawn(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
+    tickets = lists.list_lottery_tickets(row)
+    lots = lists.compute_draw(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
     return {
         "hash": sample.list_hash(tickets),
         "people": sum(one.people for one in tickets),
@@ -114,15 +114,15 @@ def _draw(row: Activity) -> dict[str, Any]:
     }
 
 
-def _beside(file: File) -> SafeString:
+def _render_activity_sidebar(file: ActivityDetails) -> SafeString:
     row = file.row
     # Filtered as for an anonymous visitor, because this HTML is cached and shown to everybody.
     lessons = gate.filter_visible(row.lessons.select_related("thread").defer("text", "captions"), ANONYMOUS, "list")
     context = {
         "file": file,
         "row": row,
-        "days": by_day(file.coming[:MOST_DATES]),
-        "past": by_day(file.past[-MOST_DATES:]),
+        "days": group_slots_by_day(file.coming[:MOST_DATES]),
+        "past": group_slots_by_day(file.past[-MOST_DATES:]),
         "lessons": lessons.order_by("published_at") if row.traits.learning else [],
         "real": money.build_money_table(file.money, MONEY),
         "planned": money.build_money_table(file.money, MONEY, planned=True),
@@ -130,21 +130,24 @@ def _beside(file: File) -> SafeString:
     return render_to_string("culture/activity_beside.html", context)
 
 
-def _learnt(file: File, viewer: Viewer) -> bool:
+def _can_request_certificate(file: ActivityDetails, viewer: Viewer) -> bool:
     if not (viewer.person and file.row.traits.learning and not file.open):
         return False
     return Presence.objects.filter(occasion__activity=file.row, person__uuid=viewer.person, helped=False).exists()
 
 
 @declare_page_access(everybody=True, post=True)
-def activity(request: Request, number: str) -> HttpResponse:
+def show_activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome."""
     viewer, now = request.viewer, timezone.now()
-    file = activities.read(number, viewer, now)
+    file = activities.get_activity_or_404(number, viewer, now)
     if request.POST.get("do") in ("accept", "give_back", "certify"):
-        return _button(request, file)
-    row, runs = file.row, policies.runs(viewer, file.row, to_local_date(now))
-    steps, writes = Steps(request, file, OFFERS, runs=runs), runs or viewer.can_somewhere(policies.VERB)
+        return _handle_button_post(request, file)
+    row, runs = file.row, policies.may_run_activity(viewer, file.row, to_local_date(now))
+    steps, writes = (
+        ActivityPageForms(request, file, SIGN_UP_FORMS, runs=runs),
+        runs or viewer.can_somewhere(policies.RUN_PERMISSION),
+    )
     if request.method == "POST" and not (writes or viewer.person):
         raise Http404
     if steps.sent() and steps.bound:
@@ -156,7 +159,7 @@ def activity(request: Request, number: str) -> HttpResponse:
         return redirect(f"{reverse('culture:activity', args=[there])}?code={steps.result[0]}")
     signs = writes or viewer.person
     asked = "" if steps.bound else request.GET.get("code", "").strip()  # not the last one's slip above this refusal
-    parties = lists.asked(row, viewer, code := read_code(asked))
+    parties = lists.find_parties_for_viewer(row, viewer, code := parse_sign_up_code(asked))
     listed = any(
         one.occasion is None and one.person and str(one.person.uuid) == viewer.person
         for party in parties
@@ -164,7 +167,8 @@ def activity(request: Request, number: str) -> HttpResponse:
     )
     with pin_register_head(vars(row)["head"]):
         beside = get_cached_fragment(
-            f"activity.{number}.{to_local_date(now)}.{file.open}.{file.next is None}", partial(_beside, file)
+            f"activity.{number}.{to_local_date(now)}.{file.open}.{file.next is None}",
+            partial(_render_activity_sidebar, file),
         )
     context = {
         "file": file,
@@ -180,30 +184,30 @@ def activity(request: Request, number: str) -> HttpResponse:
         "steps": steps.shown(
             come=signs and row.traits.signs_up and file.open and (writes or not listed), help=signs and file.gaps
         ),
-        "sums": lists.sums(row) if row.traits.signs_up and file.open else None,
-        "draw": _draw(row),
-        "rule": wording.rule(),
-        "method": wording.method(),
-        "learnt": _learnt(file, viewer),
+        "sums": lists.compute_sign_up_totals(row) if row.traits.signs_up and file.open else None,
+        "draw": _build_draw_context(row),
+        "rule": wording.describe_lottery_rules(),
+        "method": wording.describe_draw_algorithm(),
+        "learnt": _can_request_certificate(file, viewer),
     }
-    context["has_receipt"] = bool(cardless.read_kept(request, number))
+    context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
     if not signs:
         context["takes_names"] = file.open and (row.traits.signs_up or file.wants_helpers)
-        context["join"] = context["sums"] and cardless.build_offer(request, file, helping=False)
-        context["join_shift"] = file.gaps and cardless.build_offer(request, file, helping=True)
+        context["join"] = context["sums"] and cardless.build_cardless_form_context(request, file, helping=False)
+        context["join_shift"] = file.gaps and cardless.build_cardless_form_context(request, file, helping=True)
     return render(request, "culture/activity.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True)
-def draw_file(request: Request, number: str, what: str) -> HttpResponse:
+def download_draw_file(request: Request, number: str, what: str) -> HttpResponse:
     """Download the data of an activity's draw, or the script that recomputes the draw from it."""
-    row = activities.read(number, request.viewer, timezone.now()).row
+    row = activities.get_activity_or_404(number, request.viewer, timezone.now()).row
     if row.stage != Activity.Stage.DRAWN or what not in ("txt", "py"):
         raise Http404
     text = (
         SCRIPT
         if what == "py"
-        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(lists.tickets(row))}\n"
+        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(lists.list_lottery_tickets(row))}\n"
     )
     return mark_as_download(
         HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY

@@ -24,10 +24,10 @@ from mulin.core.places.queries import choose_duty_phone, clean_public_place_path
 from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines.typeset import Facts, Paragraph, Poster
 
-ROWS, AHEAD, LINES = 20, 5, 20
+ROWS, UPCOMING_SHOWN, LINES = 20, 5, 20
 
 
-def narrowed(request: Request) -> dict[str, str]:
+def parse_association_filters(request: Request) -> dict[str, str]:
     """Return the search words, kind and place given in the query string."""
     kind = request.GET.get("kind", "")
     return {
@@ -38,36 +38,41 @@ def narrowed(request: Request) -> dict[str, str]:
 
 
 @declare_page_access(everybody=True)
-def associations(request: Request) -> HttpResponse:
+def list_associations(request: Request) -> HttpResponse:
     """List the associations that residents can join."""
-    asked = narrowed(request)
-    shown = Paginator(queries.listed(request.viewer, "list", **asked), ROWS).get_page(request.GET.get("page"))
+    asked = parse_association_filters(request)
+    shown = Paginator(queries.list_visible_associations(request.viewer, "list", **asked), ROWS).get_page(
+        request.GET.get("page")
+    )
     context = {**asked, "page": shown, "kinds": Association.Kind.choices, "communities": list_communities()}
     return render(request, "culture/associations.html", context)
 
 
-def _phone(row: Association) -> str:
+def _get_contact_phone(row: Association) -> str:
     place = row.group.place
     return row.group.phone or place.phone or choose_duty_phone(find_subdistrict())
 
 
 @declare_page_access(everybody=True)
-def association(request: Request, number: str) -> HttpResponse:
+def show_association(request: Request, number: str) -> HttpResponse:
     """Show an association's public page: contact, meeting times, who may join and posted accounts."""
-    row, now = gate.get_visible_or_404(queries.rows(), request.viewer, "read", thread__number=number), timezone.now()
+    row, now = (
+        gate.get_visible_or_404(queries.get_association_queryset(), request.viewer, "read", thread__number=number),
+        timezone.now(),
+    )
     accounts = list(row.accounts.order_by("-year"))
     account = next((one for one in accounts if str(one.year) == request.GET.get("year")), next(iter(accounts), None))
     ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False)
-    sums = queries.sums(row).select_related("receipt").order_by("-day", "-pk")
+    sums = queries.list_association_money(row).select_related("receipt").order_by("-day", "-pk")
     context: dict[str, Any] = {
         "association": row,
-        "phone": _phone(row),
+        "phone": _get_contact_phone(row),
         "officers": list_office_holders(row.group, timezone.localdate()).exclude(ends_on=timezone.localdate()),
-        "members": queries.members(row).count(),
-        "ahead": ahead.select_related("activity__thread", "room").order_by("starts_at")[:AHEAD],
+        "members": queries.list_current_memberships(row).count(),
+        "ahead": ahead.select_related("activity__thread", "room").order_by("starts_at")[:UPCOMING_SHOWN],
         "accounts": accounts,
         "account": account,
-        "year": account and queries.posted(account),
+        "year": account and queries.parse_posted_figures(account),
         "page": Paginator(sums, LINES).get_page(request.GET.get("page")),
         "keeps": gate.has_permission(request.viewer, KEEP, row),
     }
@@ -75,9 +80,9 @@ def association(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def account_pdf(request: Request, number: str, year: int) -> HttpResponse:
+def download_annual_account(request: Request, number: str, year: int) -> HttpResponse:
     """Download an association's posted annual account as a poster."""
-    row = gate.get_visible_or_404(queries.rows(), request.viewer, "read", thread__number=number)
+    row = gate.get_visible_or_404(queries.get_association_queryset(), request.viewer, "read", thread__number=number)
     account = YearAccount.objects.filter(association=row, year=year).first() if year <= 9999 else None
     if account is None:
         raise Http404
@@ -88,7 +93,7 @@ def account_pdf(request: Request, number: str, year: int) -> HttpResponse:
         kind=_("社团年报"),
         title=f"{row}\n" + _("%(year)s 年的账") % {"year": year},
         blocks=[
-            Facts(queries.posted(account).lines),
+            Facts(queries.parse_posted_figures(account).lines),
             Paragraph(f"{_('数字是从签到表和收支记录里数出来的。')}{' ' if is_english_active() else ''}{part}"),
         ],
         signed=str(row),

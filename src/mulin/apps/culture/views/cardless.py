@@ -16,59 +16,59 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.culture.actions import cardless
-from mulin.apps.culture.actions.cardless import Receipt
+from mulin.apps.culture.actions.cardless import SignUpReceipt
 from mulin.apps.culture.forms.cardless import CardlessForm, CardlessHelpForm, ReceiptForm
 from mulin.apps.culture.queries import activities, unchecked
-from mulin.apps.culture.queries.activities import File
+from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import wording
-from mulin.apps.culture.rules.codes import read_code
+from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core.access import limits
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import choose_duty_phone
 from mulin.core.refusals import require
 from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-COOKIE, KEPT_FOR, MOST_KEPT = "sign_up_receipts", timedelta(days=180), 8
+COOKIE, COOKIE_LIFETIME, MAX_RECEIPTS = "sign_up_receipts", timedelta(days=180), 8
 HOUR = timedelta(hours=1)
 SIGN_UPS_AN_HOUR = 60  # from one network address; a hall full of neighbours shares one
-TRIES, TRIES_OF_A_HALL = 10, 100  # wrong secrets in an hour: for one code from one address, and from one address
+TRIES, TRIES_PER_ADDRESS = 10, 100  # wrong secrets in an hour: for one code from one address, and from one address
 
 
-def read_kept(request: Request, number: str) -> list[Receipt]:
+def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
     """Return the receipts that this browser keeps for an activity, the latest first."""
     kept = request.get_signed_cookie(f"{COOKIE}_{number}", default="") or ""
-    return [Receipt(*one.split(".")) for one in kept.split("_") if one]
+    return [SignUpReceipt(*one.split(".")) for one in kept.split("_") if one]
 
 
-def _show_kept(request: Request, number: str, receipts: Sequence[Receipt]) -> HttpResponse:
+def _redirect_with_receipts(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
     response, name = redirect("culture:receipt", number), f"{COOKIE}_{number}"
     path = reverse("culture:activities")  # the shift of a part is taken on the page of its festival
-    if value := "_".join(".".join(one) for one in list(dict.fromkeys(receipts))[:MOST_KEPT]):
+    if value := "_".join(".".join(one) for one in list(dict.fromkeys(receipts))[:MAX_RECEIPTS]):
         flags: dict[str, Any] = {"httponly": True, "samesite": "Lax", "secure": request.is_secure()}
-        response.set_signed_cookie(name, value, max_age=KEPT_FOR, path=path, **flags)
+        response.set_signed_cookie(name, value, max_age=COOKIE_LIFETIME, path=path, **flags)
     else:
         response.delete_cookie(name, path=path)
     return response
 
 
-def build_offer(request: Request, file: File, *data: Any, helping: bool) -> dict[str, Any]:
+def build_cardless_form_context(request: Request, file: ActivityDetails, *data: Any, helping: bool) -> dict[str, Any]:
     """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
     form, do = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
-    limit = None if helping else unchecked.find_limit(file.row, None, file.now)
+    limit = None if helping else unchecked.find_unchecked_limit(file.row, None, file.now)
     return {
         "form": form(*data, auto_id=f"{do}-%s", file=file, viewer=request.viewer, runs=False),
         "url": reverse("culture:join_shift" if helping else "culture:join", args=[file.row.number]),
         "label": _("报名帮忙") if helping else _("报名参加"),
-        "limit": wording.describe_shift_limit() if helping else wording.describe_limit(limit),
+        "limit": wording.describe_shift_limit() if helping else wording.describe_unchecked_limit(limit),
         "consent": wording.describe_consent(),
     }
 
 
 def _serve_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
-    file, sent = activities.read(number, request.viewer, timezone.now()), request.method == "POST"
+    file, sent = activities.get_activity_or_404(number, request.viewer, timezone.now()), request.method == "POST"
     if not sent and not (file.gaps if helping else file.row.traits.signs_up and file.open):
         return redirect("culture:activity", number)
-    offer = build_offer(request, file, *([request.POST] if sent else []), helping=helping)
+    offer = build_cardless_form_context(request, file, *([request.POST] if sent else []), helping=helping)
     if (form := offer["form"]).is_valid():
         with refusal_as_form_error(form):
             allowed = limits.consume_attempt(
@@ -76,69 +76,79 @@ def _serve_form(request: Request, number: str, *, helping: bool) -> HttpResponse
             )
             require(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
             said = {"number": number} | form.arguments()
-            receipt = cardless.sign_up(by=request.viewer, now=file.now, **said)
-            return _show_kept(request, said["number"], [receipt, *read_kept(request, said["number"])])
+            receipt = cardless.sign_up_without_card(by=request.viewer, now=file.now, **said)
+            return _redirect_with_receipts(
+                request, said["number"], [receipt, *read_receipt_cookie(request, said["number"])]
+            )
     return render(request, "culture/join.html", {"row": file.row, "offer": offer}, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, post=True)
-def join(request: Request, number: str) -> HttpResponse:
+def submit_cardless_sign_up(request: Request, number: str) -> HttpResponse:
     """Handle a sign-up without a card, showing the form again with its input if it is refused."""
     return _serve_form(request, number, helping=False)
 
 
 @declare_page_access(everybody=True, post=True)
-def join_shift(request: Request, number: str) -> HttpResponse:
+def submit_cardless_shift(request: Request, number: str) -> HttpResponse:
     """Handle a sign-up without a card for a shift of an activity or of one of its parts."""
     return _serve_form(request, number, helping=True)
 
 
-def _open_receipt(request: Request, file: File, typed: dict[str, str]) -> Receipt:
+def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[str, str]) -> SignUpReceipt:
     """Check a typed code and secret under a rate limit, and return the receipt.
 
     Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
     """
     number, address = file.row.number, limits.get_client_ip(request)
     secret = canon.read_code(typed["secret"])
-    receipt = Receipt(read_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
-    buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_OF_A_HALL}
+    receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
+    buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in buckets.items():
         allowed = limits.consume_attempt(bucket, limit=limit, window=HOUR, now=file.now)
         require(allowed, _("试的次数太多了。请过一个小时再试，或者给社区打电话。"))
-    require(cardless.find_by_receipt(number, receipt), _("报名号和口令对不上。请照着回执再输一遍，或者给社区打电话。"))
+    require(
+        cardless.find_sign_up_by_receipt(number, receipt),
+        _("报名号和口令对不上。请照着回执再输一遍，或者给社区打电话。"),
+    )
     for bucket in buckets:
         # Only wrong attempts count towards the limit.
         limits.refund_attempt(bucket)
     return receipt
 
 
-def _press_button(request: Request, file: File, kept: list[Receipt]) -> HttpResponse:
+def _handle_receipt_button(request: Request, file: ActivityDetails, kept: list[SignUpReceipt]) -> HttpResponse:
     do, number = request.POST["do"], file.row.number
     if do == "forget":
-        return _show_kept(request, number, [])
+        return _redirect_with_receipts(request, number, [])
     chosen = next((one for one in kept if one.code == request.POST.get("code")), None)
     if chosen is None or do not in ("accept", "give_back"):
         raise Http404
     with refusal_as_message(request):
-        action = cardless.accept if do == "accept" else cardless.give_back
+        action = cardless.accept_offer_by_receipt if do == "accept" else cardless.cancel_sign_up_by_receipt
         action(number=number, receipt=chosen, by=request.viewer, now=file.now)
         messages.success(request, _("名额定下了。") if do == "accept" else _("退掉了，谢谢您说一声。"))
     return redirect("culture:receipt", number)
 
 
 @declare_page_access(everybody=True, post=True)
-def receipt(request: Request, number: str) -> HttpResponse:
+def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     """Show the receipts that this browser keeps, and open another by its code and secret."""
-    file, kept = activities.read(number, request.viewer, timezone.now()), read_kept(request, number)
+    file, kept = (
+        activities.get_activity_or_404(number, request.viewer, timezone.now()),
+        read_receipt_cookie(request, number),
+    )
     if request.POST.get("do"):
-        return _press_button(request, file, kept)
+        return _handle_receipt_button(request, file, kept)
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            return _show_kept(request, number, [_open_receipt(request, file, form.cleaned_data), *kept])
+            return _redirect_with_receipts(
+                request, number, [_authenticate_receipt(request, file, form.cleaned_data), *kept]
+            )
     receipts = []
     for one in kept:
-        if row := cardless.find_by_receipt(number, one):
+        if row := cardless.find_sign_up_by_receipt(number, one):
             date = row.occasion or file.next
             coming = date is not None and not date.cancelled and date.ends_at > file.now
             running = coming and not row.has_ended

@@ -34,14 +34,14 @@ TYPES = {"film": "video/mp4", "sound": "audio/mpeg"}
 _downloads = threading.BoundedSemaphore(1)  # whole files under way in this process
 
 
-def found(request: Request, number: str, purpose: str = "read") -> Lesson:
+def get_lesson_or_404(request: Request, number: str, purpose: str = "read") -> Lesson:
     """Return the lesson with this number, or raise 404 if the viewer may not see it."""
     rows = Lesson.objects.select_related("thread", "place", "course__thread")
     return gate.get_visible_or_404(rows, request.viewer, purpose, thread__number=number)
 
 
 @declare_page_access(everybody=True)
-def lessons(request: Request) -> HttpResponse:
+def list_lessons(request: Request) -> HttpResponse:
     """List the published lessons, newest first, or those of one course in their order."""
     rows = gate.filter_visible(
         Lesson.objects.select_related("thread", "course").defer("captions"), request.viewer, "list"
@@ -50,29 +50,29 @@ def lessons(request: Request) -> HttpResponse:
     rows = (
         rows.filter(course__thread__number=course).order_by("pk") if course else rows.order_by("-published_at", "-pk")
     )
-    context = {"page": Paginator(rows, ROWS).get_page(request.GET.get("page")), "proxy": films.public()}
+    context = {"page": Paginator(rows, ROWS).get_page(request.GET.get("page")), "proxy": films.get_proxy_folder()}
     return render(request, "culture/lessons.html", context)
 
 
-def playing(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
+def build_player_context(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
     """Return the URLs of a lesson's video and audio; without a proxy only staff get the video, for review."""
 
     def own(name: str) -> str:
-        there = films.get_size(getattr(row, name))
+        there = films.get_recording_size(getattr(row, name))
         return reverse("culture:lesson_file", args=[row.number, name]) if there else ""
 
     return {
         "lesson": row,
-        "film": films.address(row.film) or (own("film") if desk else ""),
-        "sound": films.address(row.sound) or own("sound"),
-        "sound_size": films.get_size(row.sound),
+        "film": films.get_recording_url(row.film) or (own("film") if desk else ""),
+        "sound": films.get_recording_url(row.sound) or own("sound"),
+        "sound_size": films.get_recording_size(row.sound),
     }
 
 
 @declare_page_access(everybody=True)
-def lesson(request: Request, number: str) -> HttpResponse:
+def show_lesson(request: Request, number: str) -> HttpResponse:
     """Show a published lesson."""
-    return render(request, "culture/lesson.html", playing(found(request, number, "list")))
+    return render(request, "culture/lesson.html", build_player_context(get_lesson_or_404(request, number, "list")))
 
 
 class _Download:
@@ -88,8 +88,8 @@ def _end_download(stream: IO[bytes]) -> None:
     _downloads.release()
 
 
-def _recording(request: Request, recording: str, kind: str) -> HttpResponse:
-    size, name = films.get_size(recording), films.get_name(recording)
+def _serve_recording(request: Request, recording: str, kind: str) -> HttpResponse:
+    size, name = films.get_recording_size(recording), films.get_recording_storage_name(recording)
     if not size:
         raise Http404
     asked = parse_range_header(size, request.headers.get("Range", ""))
@@ -120,9 +120,9 @@ def _recording(request: Request, recording: str, kind: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def file(request: Request, number: str, name: str) -> HttpResponse:
+def download_lesson_file(request: Request, number: str, name: str) -> HttpResponse:
     """Serve a lesson's large-print PDF, captions or audio, and its video only to writers at its place."""
-    row = found(request, number)
+    row = get_lesson_or_404(request, number)
     if name == "print":
         blocks = [Heading(words[:120]) if heading else Paragraph(words) for heading, words in row.parts]
         sheet = LargePrint(
@@ -143,4 +143,4 @@ def file(request: Request, number: str, name: str) -> HttpResponse:
         or (name == "film" and not gate.has_permission(request.viewer, WRITE, row))
     ):
         raise Http404
-    return _recording(request, getattr(row, name), TYPES[name])
+    return _serve_recording(request, getattr(row, name), TYPES[name])

@@ -13,9 +13,9 @@ from django.utils.translation import gettext_noop
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.paper import names, wall
-from mulin.apps.culture.paper.frame import Frame
+from mulin.apps.culture.paper.frame import ActivityPrintContext
 from mulin.apps.culture.queries import activities, lists, rolls
-from mulin.apps.culture.rules.codes import read_code
+from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core import gate
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.pages import Request, declare_page_access
@@ -33,18 +33,20 @@ PURPOSES = {
 }
 
 
-def _frame(request: Request, number: str) -> Frame:
-    file = activities.read(number, request.viewer, timezone.now())
-    return Frame(file, request.build_absolute_uri(reverse("culture:activity", args=[number])))
+def _build_print_context(request: Request, number: str) -> ActivityPrintContext:
+    file = activities.get_activity_or_404(number, request.viewer, timezone.now())
+    return ActivityPrintContext(file, request.build_absolute_uri(reverse("culture:activity", args=[number])))
 
 
 @declare_page_access(everybody=True)
-def notice(request: Request, number: str, name: str) -> HttpResponse:
+def download_activity_poster(request: Request, number: str, name: str) -> HttpResponse:
     """Download an activity's public poster: the notice, the list with its draw, or the account."""
-    frame = _frame(request, number)
+    frame = _build_print_context(request, number)
     row = frame.file.row
     closed = row.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)
-    sheets = {"notice": wall.notice, "account": wall.account} | ({"list": wall.draw} if closed else {})
+    sheets = {"notice": wall.build_notice_posters, "account": wall.build_account_posters} | (
+        {"list": wall.build_draw_posters} if closed else {}
+    )
     if name not in sheets:
         raise Http404
     return render_pdf_response(
@@ -52,7 +54,7 @@ def notice(request: Request, number: str, name: str) -> HttpResponse:
     )
 
 
-def _named_pdf(
+def _serve_pdf_with_names(
     name: str, row: Activity, kind: Name, made: Piece | Sequence[Piece], people: Iterable[Person | None]
 ) -> HttpResponse:
     discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
@@ -60,27 +62,36 @@ def _named_pdf(
 
 
 @declare_page_access(signed_in=True)
-def paper(request: Request, number: str, name: str) -> HttpResponse:
+def download_activity_document(request: Request, number: str, name: str) -> HttpResponse:
     """Download a PDF that names people: a receipt (`code`), attendance sheet (`order`), roster or certificates."""
-    frame, viewer = _frame(request, number), request.viewer
+    frame, viewer = _build_print_context(request, number), request.viewer
     row = frame.file.row
-    runs, to_pdf = policies.runs(viewer, row, to_local_date(frame.file.now)), partial(_named_pdf, name, row)
+    runs, to_pdf = (
+        policies.may_run_activity(viewer, row, to_local_date(frame.file.now)),
+        partial(_serve_pdf_with_names, name, row),
+    )
     if name == "slip":
-        code = read_code(request.GET.get("code", ""))
-        for party in lists.asked(row, viewer, code):
+        code = parse_sign_up_code(request.GET.get("code", ""))
+        for party in lists.find_parties_for_viewer(row, viewer, code):
             if party.head.code == code and party.head.activity_id == row.pk and party.shown:
-                return to_pdf("poster", names.slip(frame, party), [one.person for one in party.shown])
+                return to_pdf("poster", names.build_sign_up_receipt(frame, party), [one.person for one in party.shown])
     elif name == "certificate":
         rows = Proof.objects.filter(thread=row.thread, person__merged_into=None).select_related("person").order_by("pk")
         latest = {one.person_id: one for one in (rows if runs else gate.filter_visible(rows, viewer, "print"))}
         if latest:
             check = request.build_absolute_uri(reverse("timebank:proof"))
-            made = [names.certificate(frame, one, check) for one in latest.values()]
+            made = [names.build_course_certificate(frame, one, check) for one in latest.values()]
             return to_pdf("record", made, [one.person for one in latest.values()])
     elif name == "roll" and runs:
         for slot in frame.file.slots:
             if slot.activity == row and str(slot.row.order) == request.GET.get("order"):
-                return to_pdf("list", names.roll(frame, slot.row), [one.person for one in rolls.lines(row, slot.row)])
+                return to_pdf(
+                    "list",
+                    names.build_attendance_sheet(frame, slot.row),
+                    [one.person for one in rolls.list_attendance_rows(row, slot.row)],
+                )
     elif name == "tasks" and runs:
-        return to_pdf("list", names.tasks(frame), [one.person for one in names.helping(frame)])
+        return to_pdf(
+            "list", names.build_duty_roster(frame), [one.person for one in names.list_rostered_helpers(frame)]
+        )
     raise Http404

@@ -9,37 +9,39 @@ from typing import Any, NamedTuple
 from django.http import Http404
 from django.utils.functional import Promise
 
-from mulin.apps.culture.forms.step import Step
-from mulin.apps.culture.queries.activities import File
+from mulin.apps.culture.forms.step import ActivityActionForm
+from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.core.pages import Request
 from mulin.core.submit import refusal_as_form_error
 
-Offer = tuple[str | Promise, type[Step], Callable[..., Any]]  # what its button says, the form, the action
+FormSpec = tuple[
+    str | Promise, type[ActivityActionForm], Callable[..., Any]
+]  # what its button says, the form, the action
 
 
-class Shown(NamedTuple):
+class DisplayedForm(NamedTuple):
     """A form with its `do` name and button label, as the template takes it."""
 
     do: str
     label: str | Promise
-    form: Step
+    form: ActivityActionForm
 
 
 @dataclass
-class Steps:
+class ActivityPageForms:
     """The forms of an activity's page; after `sent()`, `result` holds the action's return value."""
 
     request: Request
-    file: File
-    offers: Mapping[str, Offer]
+    file: ActivityDetails
+    offers: Mapping[str, FormSpec]
     runs: bool = True
-    bound: Shown | None = None
+    bound: DisplayedForm | None = None
     result: Any = None
 
-    def _build_form(self, do: str, *data: Any) -> Shown:
+    def _build_form(self, do: str, *data: Any) -> DisplayedForm:
         label, form, _action = self.offers[do]
         about = {"file": self.file, "viewer": self.request.viewer, "runs": self.runs}
-        return Shown(do, label, form(*data, auto_id=f"{do}-%s", **about))  # type: ignore[arg-type]
+        return DisplayedForm(do, label, form(*data, auto_id=f"{do}-%s", **about))  # type: ignore[arg-type]
 
     def sent(self) -> bool:
         """Run the action of the posted form, if any, and return whether it succeeded."""
@@ -57,7 +59,7 @@ class Steps:
                 return True
         return False
 
-    def shown(self, **wanted: object) -> dict[str, Shown]:
+    def shown(self, **wanted: object) -> dict[str, DisplayedForm]:
         """Return the forms whose condition holds, and a refused form even if its condition no longer does."""
         bound = {self.bound.do: self.bound} if self.bound else {}
         return {do: bound.get(do) or self._build_form(do) for do, holds in wanted.items() if holds or do in bound}

@@ -4,54 +4,61 @@ Each act in the meeting room carries a uuid (`act`) and the time it happened (`a
 changes nothing, so a device that was offline can resend everything until it is acknowledged.
 """
 
-from mulin.apps.deliberation.actions.appraising import appraise
-from mulin.apps.deliberation.actions.motions import amend, close_debate, count, move, second, withdraw
-from mulin.apps.deliberation.actions.objections import answer_objections, object_to
-from mulin.apps.deliberation.actions.opinions import answer, give
-from mulin.apps.deliberation.actions.paper_votes import record_vote
-from mulin.apps.deliberation.actions.recounting import correct_count, reopen
-from mulin.apps.deliberation.actions.remarks import note
-from mulin.apps.deliberation.actions.resolutions import (
-    finish_duty,
-    post,
-    put_in_force,
-    resolve,
-    revoke,
-    set_duty,
-    strike_duty,
+from mulin.apps.deliberation.actions.appraising import record_appraisal
+from mulin.apps.deliberation.actions.motions import (
+    close_debate,
+    propose_motion,
+    record_vote_count,
+    reword_motion,
+    second_motion,
+    withdraw_motion,
 )
-from mulin.apps.deliberation.actions.series import carry_on
-from mulin.apps.deliberation.actions.speaking import ask, speak, waive
-from mulin.apps.deliberation.actions.ticking import correct_slip, list_options, type_slips
+from mulin.apps.deliberation.actions.objections import answer_objections, object_to_resolution
+from mulin.apps.deliberation.actions.opinions import answer_opinion, record_opinion
+from mulin.apps.deliberation.actions.paper_votes import record_paper_vote
+from mulin.apps.deliberation.actions.recounting import correct_vote_count, reopen_motion
+from mulin.apps.deliberation.actions.remarks import record_remark
+from mulin.apps.deliberation.actions.resolutions import (
+    add_duty,
+    create_resolution,
+    delete_duty,
+    post_resolution,
+    put_resolution_in_force,
+    record_duty_done,
+    revoke_resolution,
+)
+from mulin.apps.deliberation.actions.series import create_follow_up_meeting
+from mulin.apps.deliberation.actions.speaking import record_speech, request_floor, withdraw_floor_request
+from mulin.apps.deliberation.actions.ticking import correct_option_ballot, record_option_ballots, set_spending_options
 
 __all__ = [
-    "amend",
-    "answer",
+    "add_duty",
     "answer_objections",
-    "appraise",
-    "ask",
-    "carry_on",
+    "answer_opinion",
     "close_debate",
-    "correct_count",
-    "correct_slip",
-    "count",
-    "finish_duty",
-    "give",
-    "list_options",
-    "move",
-    "note",
-    "object_to",
-    "post",
-    "put_in_force",
-    "record_vote",
-    "reopen",
-    "resolve",
-    "revoke",
-    "second",
-    "set_duty",
-    "speak",
-    "strike_duty",
-    "type_slips",
-    "waive",
-    "withdraw",
+    "correct_option_ballot",
+    "correct_vote_count",
+    "create_follow_up_meeting",
+    "create_resolution",
+    "delete_duty",
+    "object_to_resolution",
+    "post_resolution",
+    "propose_motion",
+    "put_resolution_in_force",
+    "record_appraisal",
+    "record_duty_done",
+    "record_opinion",
+    "record_option_ballots",
+    "record_paper_vote",
+    "record_remark",
+    "record_speech",
+    "record_vote_count",
+    "reopen_motion",
+    "request_floor",
+    "revoke_resolution",
+    "reword_motion",
+    "second_motion",
+    "set_spending_options",
+    "withdraw_floor_request",
+    "withdraw_motion",
 ]

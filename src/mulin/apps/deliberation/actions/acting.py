@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 
 from django.db.models import Model
 
-from mulin.apps.deliberation.projection import project
+from mulin.apps.deliberation.projection import save_room_rows
 from mulin.apps.deliberation.rules import room as rules
 from mulin.apps.deliberation.rules.state import Room
 from mulin.core.gate import Viewer
@@ -46,12 +46,12 @@ class RoomTransaction(FoldedTransaction[Room]):
 
     def check_entry(self, entry: EntryData) -> Room:
         """Apply the room's rules."""
-        return rules.step(self.state, self.outer.state, entry)
+        return rules.apply_room_entry(self.state, self.outer.state, entry)
 
     def project_entry(self, entry: EntryData, before: Room, /) -> None:
         """Update the room's rows."""
         self.outer.lines.append(entry)
-        self.rows |= project(self.outer.meeting, before, self.state, self.rows)
+        self.rows |= save_room_rows(self.outer.meeting, before, self.state, self.rows)
 
     def seal_text(self, text: str) -> dict[str, Any] | None:
         """Store a text as an erasable row and return its reference for an entry, or None if the text is empty."""
@@ -74,5 +74,5 @@ def room_transaction(
     """Lock the meeting with this number and yield a transaction with its current room state."""
     name = act or uuid.uuid4()
     with meeting_transaction(number, by=by, now=now, act=name) as held:
-        _meeting, room = rules.fold(held.lines)
+        _meeting, room = rules.compute_meeting_and_room(held.lines)
         yield RoomTransaction(held.writer, room, held, str(name), at or now, earlier_result=held.earlier_result)

@@ -19,7 +19,7 @@ from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 
 
-def _refuse_own_work(duty: Duty, seat: Attendance, by: Viewer) -> None:
+def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> None:
     """Refuse if the appraiser or the recorder belongs to the duty's unit or reported the duty done."""
     lines, owner = load_thread_entries(duty.resolution.thread), str(duty.owner.uuid)
     writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
@@ -33,7 +33,7 @@ def _refuse_own_work(duty: Duty, seat: Attendance, by: Viewer) -> None:
         raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
 
 
-def appraise(
+def record_appraisal(
     *,
     number: str,
     item: int,
@@ -67,7 +67,7 @@ def appraise(
             )
             judge = room.get_row(Appraisal, room.act).seat
             # The seat is read from the row just written; a refusal here rolls the entry back.
-            _refuse_own_work(owed, judge, by)
+            _require_impartial_appraisal(owed, judge, by)
             if owed.number:
                 publish_event(
                     CommitmentAppraised(

@@ -32,7 +32,7 @@ class ResolutionTransaction(FoldedTransaction[rules.Resolution]):
 
     def check_entry(self, entry: EntryData) -> rules.Resolution:
         """Apply the resolution's rules."""
-        return rules.step(self.state, entry)
+        return rules.apply_resolution_entry(self.state, entry)
 
 
 @contextmanager
@@ -46,7 +46,7 @@ def resolution_transaction(
 
     def lock(writer: RegisterWriter) -> ResolutionTransaction:
         row = lock_row_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
-        state = rules.fold(writer.list_thread_entries(row.thread))
+        state = rules.compute_resolution_state(writer.list_thread_entries(row.thread))
         assert state is not None  # noqa: S101  the row exists only behind its first entry
         return ResolutionTransaction(writer, state, row)
 
@@ -57,13 +57,13 @@ def resolution_transaction(
     with action_transaction(lock, check, by=by, now=now, key=key, default_result=number) as held:
         yield held
         if not held.is_replay:
-            project(held)
+            save_resolution_rows(held)
 
 
 COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_force_at")
 
 
-def project(held: ResolutionTransaction) -> None:
+def save_resolution_rows(held: ResolutionTransaction) -> None:
     """Write a resolution's state to its rows and to the summary columns of its thread."""
     row, state, writer = held.row, held.state, held.writer
     for name in COLUMNS:
@@ -107,7 +107,7 @@ def project(held: ResolutionTransaction) -> None:
     )
 
 
-def differences(row: Resolution, state: rules.Resolution) -> Iterator[str]:
+def list_resolution_mismatches(row: Resolution, state: rules.Resolution) -> Iterator[str]:
     """Yield the Chinese name of each part of a resolution whose rows differ from its entries."""
     words = dict(zip(COLUMNS, ("状态", "原文", "张贴时间", "张贴地点", "公示期", "生效时间"), strict=True))
     for name in COLUMNS:

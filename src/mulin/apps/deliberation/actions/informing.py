@@ -45,7 +45,7 @@ _ITEMS = AgendaItem.objects.values_list(
 )
 
 
-def _seated(seat: Attendance, place_path: str) -> Iterator[Recipient]:
+def _list_seat_recipients(seat: Attendance, place_path: str) -> Iterator[Recipient]:
     """Yield the recipient for a seat: its person, or else the unit it represents."""
     if seat.person:
         yield Recipient(direct.build_person_addressee(seat.person))
@@ -53,35 +53,37 @@ def _seated(seat: Attendance, place_path: str) -> Iterator[Recipient]:
         yield Recipient(direct.build_unit_addressee(unit, place_path))
 
 
-def objection_number(row: ResolutionObjection) -> str:
+def format_objection_number(row: ResolutionObjection) -> str:
     """Return the number under which an objector who is not a known resident appears in the call list."""
     return f"{row.resolution.thread.number}.{row.order}"
 
 
-def _objector(row: ResolutionObjection) -> Recipient:
+def _build_objector_recipient(row: ResolutionObjection) -> Recipient:
     if row.person:
         return Recipient(direct.build_person_addressee(row.person))
-    return Recipient(Addressee(objection_number(row), None, row.resolution.place_path, phone=bool(row.phone)), APP)
+    return Recipient(
+        Addressee(format_objection_number(row), None, row.resolution.place_path, phone=bool(row.phone)), APP
+    )
 
 
-def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return each objector's name and phone number, keyed by objection number."""
     rows = ResolutionObjection.objects.filter(resolution__thread__number__in={one.partition(".")[0] for one in numbers})
     return {
-        objection_number(row): Contact(row.name or _("不留名"), "", row.phone, row.uuid)
+        format_objection_number(row): Contact(row.name or _("不留名"), "", row.phone, row.uuid)
         for row in rows.select_related("resolution__thread")
     }
 
 
-def concerned(topics: AgendaTopics) -> Iterator[Recipient]:
+def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
-    items = _taken_up(topics)
-    motions = _on(items, Motion, "pk", "mover", "seconder")
+    items = _list_attended_items(topics)
+    motions = _list_item_values(items, Motion, "pk", "mover", "seconder")
     took_part = {seat for _pk, *seats in motions for seat in seats}
-    took_part.update(seat for model in (Speech, Opinion, Remark) for (seat,) in _on(items, model, "seat"))
+    took_part.update(seat for model in (Speech, Opinion, Remark) for (seat,) in _list_item_values(items, model, "seat"))
     if took_part:
         for seat in Attendance.objects.filter(pk__in=took_part - {None}).select_related("person").order_by("pk"):
-            yield from _seated(seat, topics.place_path)
+            yield from _list_seat_recipients(seat, topics.place_path)
     resolved = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
     if motions or topics.numbers:
         for duty in (
@@ -90,10 +92,10 @@ def concerned(topics: AgendaTopics) -> Iterator[Recipient]:
             yield Recipient(direct.build_unit_addressee(duty.owner, topics.place_path))
     if motions:
         objections = ResolutionObjection.objects.filter(resolved).select_related("person", "resolution__thread")
-        yield from map(_objector, objections.order_by("pk"))
+        yield from map(_build_objector_recipient, objections.order_by("pk"))
 
 
-def _taken_up(topics: AgendaTopics) -> set[tuple[int, int]]:
+def _list_attended_items(topics: AgendaTopics) -> set[tuple[int, int]]:
     """Return (meeting, order) of these agenda items and others on the same matters, if anybody attended."""
     rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
     if rest := set(topics.items) - {row[:2] for row in rows}:
@@ -101,7 +103,7 @@ def _taken_up(topics: AgendaTopics) -> set[tuple[int, int]]:
     return {(meeting, order) for _number, order, meeting, sat in rows if sat}
 
 
-def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tuple[Any, ...]]:
+def _list_item_values(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tuple[Any, ...]]:
     """Return the given columns of a model's rows that belong to these agenda items."""
     if not items:
         return []
@@ -109,7 +111,7 @@ def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tu
     return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
 
 
-def _tell(
+def _notify_resolution_audience(
     held: ResolutionTransaction,
     news: str,
     short: ShortMessage,
@@ -138,7 +140,7 @@ def _tell(
     audience.notify_recipients(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
 
 
-def _duties(rows: Iterable[Duty]) -> str:
+def _describe_duties(rows: Iterable[Duty]) -> str:
     return "；".join(
         f"{one.owner.name}{format_chinese_date(one.due_on)}前{format_for_quoting(one.what)}" for one in rows
     )
@@ -168,10 +170,10 @@ def announce_corrected_period(held: ResolutionTransaction, last: date) -> None:
             place=where,
         )
     details = MessageDetails(kind=POSTED, until=ends if ends > held.writer.now else None)
-    _tell(held, f"张贴的日子更正了：{news}", short, details=details)
+    _notify_resolution_audience(held, f"张贴的日子更正了：{news}", short, details=details)
 
 
-def posted(held: ResolutionTransaction) -> None:
+def notify_resolution_posted(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is posted and open to objections."""
     state = held.state
     assert state.posted_until is not None  # noqa: S101  it was just posted
@@ -185,15 +187,15 @@ def posted(held: ResolutionTransaction) -> None:
     )
     where = f"贴在{format_for_quoting(state.posted_where)}，公示到{format_chinese_date(state.posted_until)}。"
     details = MessageDetails(kind=POSTED, until=end_of_day(state.posted_until))
-    _tell(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short, details=details)
+    _notify_resolution_audience(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short, details=details)
 
 
-def in_force(held: ResolutionTransaction) -> None:
+def notify_resolution_in_force(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
     _withdraw_waiting(held, POSTED)
     numbers = {duty.number for duty in held.state.duties.values()}
-    duties = _duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
-    _tell(
+    duties = _describe_duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
+    _notify_resolution_audience(
         held,
         f"生效了：{duties}。",
         ShortMessage("决议生效了", note=duties),
@@ -201,29 +203,31 @@ def in_force(held: ResolutionTransaction) -> None:
     )
 
 
-def done(held: ResolutionTransaction, name: str, how: str = "") -> None:
+def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
     duty, today = held.state.duties[name], to_local_date(held.writer.now)
     if not any(one.due <= today for one in held.state.left):
         _withdraw_waiting(held, DUE)
     short = ShortMessage("决议里的这一项办完了", title=shorten_title(duty.what, TITLE), note=format_for_quoting(how))
-    _tell(held, f"里的“{shorten_title(duty.what)}”办完了。{format_for_quoting(how)}", short, on_matters=[duty.number])
+    _notify_resolution_audience(
+        held, f"里的“{shorten_title(duty.what)}”办完了。{format_for_quoting(how)}", short, on_matters=[duty.number]
+    )
 
 
-def explained(held: ResolutionTransaction, number: str) -> None:
+def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
     """Notify that a matter's open duties end undone: its unit explained why, and nobody objected."""
     left = "；".join(
         shorten_title(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done
     )
     if left:
         short = ShortMessage("决议里的这一项办不了", title=shorten_title(left, TITLE), note=f"原因见{number}")
-        _tell(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
+        _notify_resolution_audience(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
 
 
-def revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
+def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     """Notify the people concerned that a resolution was revoked, and why."""
     _withdraw_waiting(held, POSTED, DUE)
-    _tell(
+    _notify_resolution_audience(
         held,
         f"撤销了：{format_for_quoting(held.state.why)}。",
         ShortMessage("决议撤销了", note=format_for_quoting(held.state.why)),
@@ -231,7 +235,7 @@ def revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     )
 
 
-def remind(*, now: datetime) -> None:
+def send_due_duty_reminders(*, now: datetime) -> None:
     """Send one reminder for each duty that has reached its deadline and is not done."""
     ended = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"), state=EXPLAINED)
     due = Duty.objects.filter(
@@ -240,24 +244,26 @@ def remind(*, now: datetime) -> None:
     for number in sorted(set(due.values_list("resolution__thread__number", flat=True))):
         with resolution_transaction(number, by=SYSTEM, now=now) as held:
             rows = due.filter(resolution=held.row)
-            if duties := _duties(rows.select_related("owner").order_by("pk")):
+            if duties := _describe_duties(rows.select_related("owner").order_by("pk")):
                 rows.update(reminded_at=now)
                 short = ShortMessage("决议定的日子到了，还没办完", note=duties)
-                _tell(held, f"定的日子到了，还没有记办完：{duties}。", short, details=MessageDetails(kind=DUE))
+                _notify_resolution_audience(
+                    held, f"定的日子到了，还没有记办完：{duties}。", short, details=MessageDetails(kind=DUE)
+                )
 
 
-def opinion_answered(row: Opinion, now: datetime) -> None:
+def notify_opinion_answered(row: Opinion, now: datetime) -> None:
     """Notify the author of an opinion whether it was adopted, and why."""
     with override("zh-hans"):
         text = f"您在“{shorten_title(row.meeting.title)}”上提的意见，{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
     audience.notify_recipients(
-        _seated(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now
+        _list_seat_recipients(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now
     )
 
 
-def objection_answered(row: ResolutionObjection, now: datetime) -> None:
+def notify_objection_answered(row: ResolutionObjection, now: datetime) -> None:
     """Notify an objector of the answer to the objection."""
     with override("zh-hans"):
         answer = f"{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
     text = f"您对决议“{shorten_title(row.resolution.text, 40)}”的异议有答复了。{answer}"
-    audience.notify_recipients([_objector(row)], about=row.resolution.thread.number, text=text, now=now)
+    audience.notify_recipients([_build_objector_recipient(row)], about=row.resolution.thread.number, text=text, now=now)

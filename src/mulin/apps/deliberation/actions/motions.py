@@ -9,10 +9,10 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.acting import LONGEST_TEXT, room_transaction
-from mulin.apps.deliberation.actions.recounting import refuse_party
+from mulin.apps.deliberation.actions.recounting import require_impartial_counter
 from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.rules import counting
-from mulin.apps.deliberation.rules.motions import votable
+from mulin.apps.deliberation.rules.motions import require_votable_item
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import clean_long_text
 from mulin.core.meetings.models import Attendance
@@ -20,7 +20,7 @@ from mulin.core.meetings.rules.tally import ChannelCount
 from mulin.core.refusals import Refusal
 
 
-def move(
+def propose_motion(
     *,
     number: str,
     item: int,
@@ -43,7 +43,7 @@ def move(
         return Motion.objects.get(uuid=room.act)
 
 
-def second(
+def second_motion(
     *,
     number: str,
     motion: UUID,
@@ -63,7 +63,7 @@ def second(
         return Motion.objects.get(uuid=motion)
 
 
-def amend(
+def reword_motion(
     *,
     number: str,
     motion: UUID,
@@ -81,7 +81,7 @@ def amend(
         return Motion.objects.get(uuid=motion)
 
 
-def withdraw(
+def withdraw_motion(
     *, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> Motion:
     """Withdraw a motion before its votes are counted."""
@@ -101,7 +101,7 @@ def close_debate(
         return Motion.objects.get(uuid=motion)
 
 
-def count(
+def record_vote_count(
     *,
     number: str,
     motion: UUID,
@@ -117,9 +117,11 @@ def count(
             moved = room.state.motions.get(str(motion))
             if moved is None:
                 raise Refusal(_("没有这个动议。"))
-            refuse_party(room, moved)
-            votable(room.outer.state, moved.item, room.at)
-            made = counting.vote(room.outer.state, moved.item, room.at, tuple(counts))
-            plain = [counting.plain(one) for one in counts]
-            room.apply_entry("counted", {"motion": str(motion), "counts": plain, **counting.written(made)})
+            require_impartial_counter(room, moved)
+            require_votable_item(room.outer.state, moved.item, room.at)
+            made = counting.compute_vote(room.outer.state, moved.item, room.at, tuple(counts))
+            plain = [counting.serialize_count(one) for one in counts]
+            room.apply_entry(
+                "counted", {"motion": str(motion), "counts": plain, **counting.serialize_vote_figures(made)}
+            )
         return Motion.objects.get(uuid=motion)

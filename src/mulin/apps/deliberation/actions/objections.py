@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions import informing
 from mulin.apps.deliberation.actions.acting import LONGEST_TEXT
 from mulin.apps.deliberation.actions.holding import resolution_transaction
-from mulin.apps.deliberation.actions.resolutions import revoke
+from mulin.apps.deliberation.actions.resolutions import revoke_resolution
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -31,7 +31,7 @@ LONGEST_REASON = 1000
 Channel = ResolutionObjection.Channel
 
 
-def object_to(
+def object_to_resolution(
     *,
     number: str,
     text: str,
@@ -53,7 +53,7 @@ def object_to(
         elif not gate.has_permission(by, "keep", held.row):
             require_permission_at(by, "voice.record", held.row.place_path)
         if held.earlier_result is not None:
-            return _raised_before(held.row, held.earlier_result)
+            return _get_replayed_objection(held.row, held.earlier_result)
         words, sealed = store_sealed_text(said)
         order, due = (
             len(held.state.objections) + 1,
@@ -69,7 +69,7 @@ def object_to(
         )
 
 
-def _raised_before(resolution: Resolution, order: str) -> ResolutionObjection:
+def _get_replayed_objection(resolution: Resolution, order: str) -> ResolutionObjection:
     """Return the objection that an already used form token created, or raise 404."""
     row = resolution.objections.filter(order=int(order)).first() if order.isdecimal() else None
     if row is None:
@@ -102,7 +102,7 @@ def answer_objections(
             for order in sorted(set(orders)):
                 held.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": said})
         for one in chosen:
-            informing.objection_answered(one, now)
+            informing.notify_objection_answered(one, now)
         if upheld:
-            revoke(number=number, reason=f"异议成立，开会重议。{said}", by=by, now=now)
+            revoke_resolution(number=number, reason=f"异议成立，开会重议。{said}", by=by, now=now)
             carry_items_over(meeting, [row.motion.order])

@@ -15,7 +15,7 @@ from mulin.core.meetings.actions.calling import clean_long_text
 from mulin.core.refusals import Refusal
 
 
-def give(
+def record_opinion(
     *,
     number: str,
     item: int,
@@ -39,7 +39,7 @@ def give(
         return Opinion.objects.get(uuid=room.act)
 
 
-def answer(
+def answer_opinion(
     *,
     number: str,
     opinion: UUID,
@@ -58,5 +58,5 @@ def answer(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": said})
-            informing.opinion_answered(Opinion.objects.get(uuid=opinion), now)
+            informing.notify_opinion_answered(Opinion.objects.get(uuid=opinion), now)
         return Opinion.objects.get(uuid=opinion)

@@ -39,25 +39,25 @@ class PaperVote:
     owner: Group | None = None  # who carries it out
 
 
-def _read_state(how: dict[str, Any]) -> rules.MeetingState:
+def _read_meeting_state(how: dict[str, Any]) -> rules.MeetingState:
     with meetings.batch_meeting_actions(**how) as held:
         return held.state
 
 
-def _find_moment(state: rules.MeetingState) -> datetime:
+def _estimate_vote_time(state: rules.MeetingState) -> datetime:
     """Return the latest known time of the sitting, or its start, because the sheets give no time for the vote."""
     seats = state.sitting_seats.values()
     known = [state.starts_at, state.opened_at, *(at for seat in seats for at in (seat.came_at, seat.left_at))]
     return max(filter(None, known))
 
 
-def _count(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
+def _replay_paper_vote(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
     """Sign the attendees in, then propose, second and count the motion as the sheets report it."""
     comers = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
     for seat in meetings.record_sign_in_sheet(lines=comers, **how):
         if isinstance(seat, Refusal):
             raise seat
-    state = _read_state(how)
+    state = _read_meeting_state(how)
     seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
     require(
         {vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避的人都要到会。")
@@ -66,16 +66,16 @@ def _count(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Mot
         meetings.open_meeting_sitting(at=at, **how)
     if vote.aside:
         meetings.record_attendee_recusal(seat=seats[vote.aside], order=vote.item, at=at, **how)
-    motion = motions.move(item=vote.item, text=text, mover=seats[vote.mover], at=at, **how).uuid
-    motions.second(motion=motion, seat=seats[vote.seconder], at=at, **how)
+    motion = motions.propose_motion(item=vote.item, text=text, mover=seats[vote.mover], at=at, **how).uuid
+    motions.second_motion(motion=motion, seat=seats[vote.seconder], at=at, **how)
     motions.close_debate(motion=motion, at=at, **how)
-    row = motions.count(motion=motion, counts=[vote.count], at=at, **how)
+    row = motions.record_vote_count(motion=motion, counts=[vote.count], at=at, **how)
     said = _("到会有表决权的 %(present)s 人，票数加起来是 %(votes)s。请核对；到会没有表决的算弃权。")
     require(row.counted == vote.count.returned, said % {"present": row.counted, "votes": vote.count.returned})
     return row
 
 
-def record_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key: str = "") -> Resolution | None:
+def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key: str = "") -> Resolution | None:
     """Record a paper vote on a draft's motion, all steps or none, and return the resolution if it passed.
 
     The meeting ends with its last item.
@@ -89,18 +89,18 @@ def record_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key:
         if draft is None or state.procedure is None:
             raise Refusal(_("这个议题没有等待表决的草案。"))
         require(state.starts_at and state.starts_at <= now, _("会还没有开。"))
-        at, made = _find_moment(state), None
-        motion = _count(vote, draft.motion, at, how)
+        at, made = _estimate_vote_time(state), None
+        motion = _replay_paper_vote(vote, draft.motion, at, how)
         passed = motion.state == Motion.State.PASSED
         meetings.record_item_result(
             order=vote.item, text=f"{'通过' if passed else '没有通过'}：{draft.motion}", at=at, **how
         )
         if passed:
-            made = resolutions.resolve(motion=motion.uuid, **how)
+            made = resolutions.create_resolution(motion=motion.uuid, **how)
         if made and vote.owner:
             due = max(draft.due, compute_posting_period_end(state.procedure, now) + DUTY_DAYS)
-            resolutions.set_duty(**how | {"number": made.thread.number}, owner=vote.owner, what=draft.duty, due=due)
-        if not _read_state(how).unsettled:
+            resolutions.add_duty(**how | {"number": made.thread.number}, owner=vote.owner, what=draft.duty, due=due)
+        if not _read_meeting_state(how).unsettled:
             meetings.close_meeting(at=at, **how)
         idempotency.store_form_token_result(key, made.thread.number if made else "")
     return made

@@ -25,7 +25,7 @@ def on_remark_heard(event: RemarkHeard) -> None:
         waiting[event.act] = event
 
 
-def _voice_of(event: RemarkNoted) -> RemarkHeard:
+def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
     """Publish a remark and return the answering event with its voice number; refuse if no app answers."""
     told: dict[str, RemarkHeard] = {}
     # Apps do not import each other: the voice app answers with an event while `publish` is still running.
@@ -39,7 +39,7 @@ def _voice_of(event: RemarkNoted) -> RemarkHeard:
     return told[event.act]
 
 
-def note(
+def record_remark(
     *,
     number: str,
     words: str,
@@ -71,7 +71,7 @@ def note(
             by=by.ref,
             at=now,
         )
-        heard = _voice_of(noted)
+        heard = _create_voice_for_remark(noted)
         room.apply_entry(
             "remark_noted", {"item": item, "seat": str(seat) if seat else "", "voice": heard.number, "text": heard.text}
         )

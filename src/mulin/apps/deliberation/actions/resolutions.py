@@ -10,7 +10,7 @@ from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.holding import ResolutionTransaction, project, resolution_transaction
+from mulin.apps.deliberation.actions.holding import ResolutionTransaction, resolution_transaction, save_resolution_rows
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution
 from mulin.apps.deliberation.rules import counting
 from mulin.apps.deliberation.rules import resolution as rules
@@ -34,10 +34,10 @@ from mulin.core.records.writing import EntryData, load_thread_entries
 from mulin.core.refusals import Refusal
 
 LONGEST_WHAT, LONGEST_WHERE = 300, 200
-MOST_BUDGET = 10**13  # 分
+MAX_BUDGET = 10**13  # 分
 
 
-def _numbers(texts: list[str]) -> list[str]:
+def _parse_thread_numbers(texts: list[str]) -> list[str]:
     """Parse typed register numbers, refusing unknown ones and dropping duplicates."""
     found: list[str] = []
     for text in texts:
@@ -49,7 +49,7 @@ def _numbers(texts: list[str]) -> list[str]:
     return found
 
 
-def resolve(
+def create_resolution(
     *, number: str, motion: UUID, by: Viewer, now: datetime, matters: list[str] | None = None, key: str = ""
 ) -> Resolution:
     """Create the resolution of a passed motion under its own register number, or return the existing one.
@@ -63,17 +63,17 @@ def resolve(
         there = Resolution.objects.filter(motion=row).select_related("thread").first()
         if there is not None:
             return there
-        meeting, room = room_rules.fold(held.lines)
+        meeting, room = room_rules.compute_meeting_and_room(held.lines)
         moved = room.motions[str(motion)]
         if moved.state != "passed" or moved.amends:
             raise Refusal(_("只有表决通过的动议才能成为决议。"))
-        if doubt := counting.questioned(meeting, moved):
+        if doubt := counting.find_vote_invalidity(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         require_no_blocking_violations(
-            list_action_violations(counting.procedure_of(meeting), meeting, "resolve", now, moved.item)
+            list_action_violations(counting.get_meeting_procedure(meeting), meeting, "resolve", now, moved.item)
         )
         about = meeting.items[moved.item].about
-        numbers = _numbers([*([about] if about else []), *(matters or [])])
+        numbers = _parse_thread_numbers([*([about] if about else []), *(matters or [])])
         assert moved.vote is not None  # noqa: S101  it passed
         fact = {
             "text": moved.text,
@@ -82,7 +82,7 @@ def resolve(
             "passed_at": moved.vote.at.isoformat(),
             "matters": numbers,
         }
-        state = rules.step(None, EntryData("resolution_passed", by.ref, "", now, fact))
+        state = rules.apply_resolution_entry(None, EntryData("resolution_passed", by.ref, "", now, fact))
         place = held.meeting.place
         thread = held.writer.open_thread(
             kind="resolution",
@@ -104,11 +104,11 @@ def resolve(
             state=state.state,
             passed_at=moved.vote.at,
         )
-        project(ResolutionTransaction(held.writer, state, made))
+        save_resolution_rows(ResolutionTransaction(held.writer, state, made))
         return made
 
 
-def set_duty(
+def add_duty(
     *,
     number: str,
     owner: Group | None,
@@ -124,11 +124,11 @@ def set_duty(
     said = clean_required_line(what, LONGEST_WHAT, _("请写清楚办什么。"))
     if owner is None or not owner.answers or owner.ended_on is not None:
         raise Refusal(_("请选由谁来办。"))
-    if not 0 <= budget < MOST_BUDGET:
+    if not 0 <= budget < MAX_BUDGET:
         raise Refusal(_("预算的数字不对，请检查。"))
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            about = _numbers([matter])[0] if matter.strip() else ""
+            about = _parse_thread_numbers([matter])[0] if matter.strip() else ""
             held.apply_entry(
                 "duty_set",
                 {
@@ -140,14 +140,16 @@ def set_duty(
                     "budget": budget,
                 },
             )
-            meeting, _room = room_rules.fold(load_thread_entries(held.row.meeting.thread))
-            if due < (until := compute_posting_period_end(counting.procedure_of(meeting), held.state.passed_at)):
+            meeting, _room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
+            if due < (
+                until := compute_posting_period_end(counting.get_meeting_procedure(meeting), held.state.passed_at)
+            ):
                 early = _("公示最早到%(day)s才满，满了才开始办。请写这一天或者以后的日子。")
                 raise Refusal(early % {"day": format_short_date(until)})
     return held.row
 
 
-def strike_duty(*, number: str, duty: UUID, by: Viewer, now: datetime, key: str = "") -> Resolution:
+def delete_duty(*, number: str, duty: UUID, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Delete a wrongly entered duty from a resolution that is not yet posted."""
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
@@ -156,7 +158,7 @@ def strike_duty(*, number: str, duty: UUID, by: Viewer, now: datetime, key: str 
     return held.row
 
 
-def post(
+def post_resolution(
     *,
     number: str,
     where: str,
@@ -172,36 +174,36 @@ def post(
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return held.row
-        meeting, room = room_rules.fold(load_thread_entries(held.row.meeting.thread))
+        meeting, room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
         moved = room.motions[held.state.motion]
-        procedure = counting.procedure_of(meeting)
+        procedure = counting.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
-        if doubt := counting.questioned(meeting, moved):
+        if doubt := counting.find_vote_invalidity(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        if left := len(room.list_unanswered_opinions(moved.item)) + _unheard(held):
+        if left := len(room.list_unanswered_opinions(moved.item)) + _count_unanswered_elsewhere(held):
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
         until = compute_posting_period_end(procedure, hung)
-        shown = _kept(held, photo, now) if photo else ""
+        shown = _store_posting_photo(held, photo, now) if photo else ""
         held.apply_entry(
             "resolution_posted",
             {"where": place, "posted_at": hung.isoformat(), "until": until.isoformat(), "photo": shown},
         )
-        put_off_duties(held, until)
-        informing.posted(held)
+        postpone_early_duties(held, until)
+        informing.notify_resolution_posted(held)
     return held.row
 
 
-def _unheard(held: ResolutionTransaction) -> int:
+def _count_unanswered_elsewhere(held: ResolutionTransaction) -> int:
     """Count the unanswered opinions on a resolution's matters at other meetings, such as an earlier hearing."""
     here = AgendaItem.objects.filter(meeting=OuterRef("meeting"), order=OuterRef("order"), about__in=held.state.matters)
     return Opinion.objects.filter(Exists(here), answer="").exclude(meeting=held.row.meeting).count()
 
 
-def _kept(held: ResolutionTransaction, photo: bytes, now: datetime) -> str:
+def _store_posting_photo(held: ResolutionTransaction, photo: bytes, now: datetime) -> str:
     return create_attachment(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
 
 
-def put_off_duties(held: ResolutionTransaction, first: date) -> None:
+def postpone_early_duties(held: ResolutionTransaction, first: date) -> None:
     """Postpone duties due before the `first` day they apply, keeping the days each had after the notice period."""
     for name, duty in held.state.duties.items():
         if duty.due < first:
@@ -211,17 +213,17 @@ def put_off_duties(held: ResolutionTransaction, first: date) -> None:
             )
 
 
-def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
+def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Put a resolution in force after its notice period; its duties become commitments on their matters."""
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return held.row
         held.apply_entry("resolution_in_force", {})
-        meeting, room = room_rules.fold(load_thread_entries(held.row.meeting.thread))
-        if doubt := counting.questioned(meeting, room.motions[held.state.motion]):
+        meeting, room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
+        if doubt := counting.find_vote_invalidity(meeting, room.motions[held.state.motion]):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        put_off_duties(held, to_local_date(now))
-        project(held)
+        postpone_early_duties(held, to_local_date(now))
+        save_resolution_rows(held)
         for name, duty in held.state.duties.items():
             if duty.number:
                 publish_event(
@@ -245,11 +247,11 @@ def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Re
         publish_event(
             ResolutionTookEffect(number, state.meeting, item, tuple(state.matters), state.passed_at, now, state.text)
         )
-        informing.in_force(held)
+        informing.notify_resolution_in_force(held)
     return held.row
 
 
-def finish_duty(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
+def record_duty_done(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Record how a duty that belongs to no matter was completed; the duty's unit may report this itself."""
     said = clean_long_text(text, 2000)
     with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
@@ -258,11 +260,11 @@ def finish_duty(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime
         if not held.is_replay:
             held.apply_entry("duty_done", {"duty": str(duty), "text": said})
             Duty.objects.filter(uuid=duty).update(done_text=said)
-            informing.done(held, str(duty), said)
+            informing.notify_duty_done(held, str(duty), said)
     return held.row
 
 
-def revoke(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
+def revoke_resolution(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Revoke a resolution, which ends its open commitments and answers its open objections."""
     said = clean_long_text(reason, 2000)
     with resolution_transaction(number, by=by, now=now, key=key) as held:
@@ -272,5 +274,5 @@ def revoke(*, number: str, reason: str, by: Viewer, now: datetime, key: str = ""
             publish_event(
                 ResolutionRevoked(number, tuple(held.state.duties), by.ref, now, held.state.meeting, matters, said)
             )
-            informing.revoked(held, matters)
+            informing.notify_resolution_revoked(held, matters)
     return held.row

@@ -16,7 +16,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
-def concerns(meeting: Meeting) -> dict[str, str]:
+def list_meeting_matters(meeting: Meeting) -> dict[str, str]:
     """Return the titles, by number, of the matters in a meeting's agenda, remarks and resolutions."""
     about = [number for number in meeting.agenda.order_by("order").values_list("about", flat=True) if number]
     said = Remark.objects.filter(meeting=meeting).order_by("at", "pk").values_list("number", flat=True)
@@ -36,14 +36,14 @@ def concerns(meeting: Meeting) -> dict[str, str]:
     return {number: titles.get(number, "") or number for number in found}
 
 
-def join(*, number: str, series: Series, by: Viewer, now: datetime) -> SeriesStep:
+def add_meeting_to_series(*, number: str, series: Series, by: Viewer, now: datetime) -> SeriesStep:
     with room_transaction(number, by=by, now=now) as room:
         order = series.steps.count() + 1
         room.apply_entry("series_joined", {"series": str(series.uuid), "order": order})
         return SeriesStep.objects.create(series=series, meeting=room.outer.meeting, order=order)
 
 
-def carry_on(
+def create_follow_up_meeting(
     *, number: str, title: str, by: Viewer, now: datetime, kind: str = "", procedure: str = "", key: str = ""
 ) -> Meeting:
     """Create the next meeting of a series, on the same matters; repeating `key` creates no second one.
@@ -72,10 +72,10 @@ def carry_on(
         step = SeriesStep.objects.filter(meeting=before).select_related("series").first()
         if step is None:
             series = Series.objects.create(title=before.title, place_path=before.place_path, begun_at=now)
-            step = join(number=number, series=series, by=by, now=now)
-        join(number=following.thread.number, series=step.series, by=by, now=now)
+            step = add_meeting_to_series(number=number, series=series, by=by, now=now)
+        add_meeting_to_series(number=following.thread.number, series=step.series, by=by, now=now)
         taken = 0
-        for about, name in concerns(before).items():
+        for about, name in list_meeting_matters(before).items():
             if find_pending_meeting(about, besides=before) is None:
                 add_agenda_item(number=following.thread.number, title=name[:120], about=about, by=by, now=now)
                 taken += 1

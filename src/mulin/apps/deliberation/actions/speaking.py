@@ -7,12 +7,12 @@ from uuid import UUID
 
 from mulin.apps.deliberation.actions.acting import LONGEST_GIST, room_transaction
 from mulin.apps.deliberation.models import Speech
-from mulin.apps.deliberation.rules.asking import on_item
+from mulin.apps.deliberation.rules.asking import require_agenda_item
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.calling import clean_long_text
 
 
-def ask(
+def request_floor(
     *,
     number: str,
     item: int,
@@ -26,12 +26,14 @@ def ask(
     """Add an attendee to the speaking queue of an agenda item."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            on_item(room.outer.state, item)  # not in the rules: entries stored without this check must still fold
+            require_agenda_item(
+                room.outer.state, item
+            )  # not in the rules: entries stored without this check must still fold
             room.apply_entry("speech_asked", {"item": item, "seat": str(seat), "side": side})
         return room.get_row(Speech, room.act)
 
 
-def speak(
+def record_speech(
     *,
     number: str,
     item: int,
@@ -49,13 +51,13 @@ def speak(
     said = clean_long_text(gist, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            on_item(room.outer.state, item)
+            require_agenda_item(room.outer.state, item)
             fact = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
             room.apply_entry("spoken", {**fact, "speech": str(speech) if speech else "", "gist": room.seal_text(said)})
         return room.get_row(Speech, speech or room.act)
 
 
-def waive(
+def withdraw_floor_request(
     *, number: str, speech: UUID, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> Speech:
     """Take an attendee's request out of the speaking queue."""

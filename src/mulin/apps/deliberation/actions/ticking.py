@@ -12,13 +12,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.acting import RoomTransaction, room_transaction
 from mulin.apps.deliberation.rules import ticking
-from mulin.apps.deliberation.rules.state import Ticking
+from mulin.apps.deliberation.rules.state import OptionPoll
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.identity import list_seats_of_logins
 from mulin.core.refusals import require
 
 
-def list_options(
+def set_spending_options(
     *,
     number: str,
     item: int,
@@ -30,18 +30,20 @@ def list_options(
     anew: bool = False,
     act: UUID | None = None,
     at: datetime | None = None,
-) -> Ticking:
+) -> OptionPoll:
     """Set an item's budget and its options with their costs, in fen; `anew` discards the earlier ballots."""
     facts = {"money": money, "options": [*map(list, options)], "most": most, "anew": anew}
-    return _step(room_transaction(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts)
+    return _apply_ballot_event(
+        room_transaction(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts
+    )
 
 
-def _step(
+def _apply_ballot_event(
     held: AbstractContextManager[RoomTransaction],
     item: int,
     verb: str,
     facts: Callable[[RoomTransaction], Mapping[str, Any]],
-) -> Ticking:
+) -> OptionPoll:
     """Write one ballot entry unless it is a replay; refuse if the recorder is recused from the item."""
     with held as room:
         if not room.is_replay:
@@ -49,23 +51,25 @@ def _step(
             hers = aside and aside & list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref])
             require(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
             room.apply_entry(verb, {"item": item, **facts(room)})
-        return ticking.of(room.state, item)
+        return ticking.get_option_poll(room.state, item)
 
 
-def _read(room: RoomTransaction, item: int, line: str) -> list[int] | str:
-    slip = ticking.read_slip(line, len(ticking.of(room.state, item).options))
+def _parse_ballot_line(room: RoomTransaction, item: int, line: str) -> list[int] | str:
+    slip = ticking.parse_option_ballot(line, len(ticking.get_option_poll(room.state, item).options))
     return slip if isinstance(slip, str) else list(slip)
 
 
-def type_slips(
+def record_option_ballots(
     *, number: str, item: int, text: str, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
-) -> Ticking:
+) -> OptionPoll:
     """Record ballots on spending options, one per line, all or none."""
     held, lines = room_transaction(number, by=by, now=now, act=act, at=at), filter(str.strip, text.splitlines())
-    return _step(held, item, "slips_typed", lambda room: {"slips": [_read(room, item, line) for line in lines]})
+    return _apply_ballot_event(
+        held, item, "slips_typed", lambda room: {"slips": [_parse_ballot_line(room, item, line) for line in lines]}
+    )
 
 
-def correct_slip(
+def correct_option_ballot(
     *,
     number: str,
     item: int,
@@ -75,7 +79,9 @@ def correct_slip(
     now: datetime,
     act: UUID | None = None,
     at: datetime | None = None,
-) -> Ticking:
+) -> OptionPoll:
     """Correct one ballot on spending options; the ticks first entered stay in the register."""
     held = room_transaction(number, by=by, now=now, act=act, at=at)
-    return _step(held, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _read(room, item, text)})
+    return _apply_ballot_event(
+        held, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _parse_ballot_line(room, item, text)}
+    )

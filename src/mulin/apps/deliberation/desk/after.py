@@ -14,16 +14,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext_lazy
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.desk.paper_votes import build_paper_vote
+from mulin.apps.deliberation.desk.paper_votes import build_paper_vote_action
 from mulin.apps.deliberation.forms.after import (
-    AnnotateForm,
-    CarryForm,
-    ConfirmForm,
+    AnnotateMinutesForm,
+    ConfirmMinutesForm,
+    CreateResolutionForm,
+    FollowUpMeetingForm,
     MinutesForm,
-    ObjectionForm,
-    ResolveForm,
+    MinutesObjectionForm,
 )
-from mulin.apps.deliberation.queries.after import After, after
+from mulin.apps.deliberation.queries.after import MeetingFollowUp, load_meeting_follow_up
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
@@ -34,7 +34,7 @@ from mulin.core.meetings.views.record import MeetingNextStep, MeetingRecordExten
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
 
-FOLLOWING = {"talk": "council", "hearing": "council", "council": "appraisal"}
+NEXT_MEETING_KIND = {"talk": "council", "hearing": "council", "council": "appraisal"}
 HEADINGS: dict[str, Heading] = {
     "motion_moved": ("", "megaphone"),
     "motion_withdrawn": (pgettext_lazy("history", "撤回动议"), "undo-2"),
@@ -46,19 +46,19 @@ HEADINGS: dict[str, Heading] = {
 }
 
 
-def _build_minutes_actions(held: After, by: Viewer) -> dict[str, Action]:
+def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
     number, version = held.meeting.thread.number, held.minutes.version if held.minutes else 0
     group, unconfirmed = _("会议纪要"), held.minutes is not None and not held.confirmed
 
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
         return MinutesForm(data, files, initial={"text": held.text() if data is None else "", "based_on": version})
 
-    def confirm(form: ConfirmForm) -> None:
+    def confirm(form: ConfirmMinutesForm) -> None:
         data = form.cleaned_data
         data |= {name: [UUID(one) for one in data[name]] for name in ("signed", "refused")}
         meetings.confirm_minutes(number=number, by=by, now=held.now, **data)
 
-    def record_objection(form: ObjectionForm) -> None:
+    def record_objection(form: MinutesObjectionForm) -> None:
         data = form.cleaned_data | {"seat": UUID(form.cleaned_data["seat"])}
         meetings.object_to_minutes(number=number, by=by, now=held.now, **data)
 
@@ -82,7 +82,7 @@ def _build_minutes_actions(held: After, by: Viewer) -> dict[str, Action]:
         "confirm": Action(
             _("确认纪要"),
             confirm,
-            lambda *sent: ConfirmForm(
+            lambda *sent: ConfirmMinutesForm(
                 *sent,
                 seats=[seat for seat in held.seats if str(seat.uuid) in held.state.attendees],
                 initial={"version": version},
@@ -104,7 +104,7 @@ def _build_minutes_actions(held: After, by: Viewer) -> dict[str, Action]:
         "objection": Action(
             _("登记纪要异议"),
             record_objection,
-            lambda *sent: ObjectionForm(*sent, seats=held.seats),
+            lambda *sent: MinutesObjectionForm(*sent, seats=held.seats),
             offered=unconfirmed,
             note=_("异议内容随纪要公开，不显示提出人。"),
             icon="triangle-alert",
@@ -113,7 +113,7 @@ def _build_minutes_actions(held: After, by: Viewer) -> dict[str, Action]:
         "annotate": Action(
             _("补充说明"),
             lambda form: meetings.annotate_minutes(number=number, by=by, now=held.now, **form.cleaned_data),
-            AnnotateForm,
+            AnnotateMinutesForm,
             offered=held.confirmed,
             note=_("说明附在纪要后面公开，不能撤回。"),
             icon="pencil-line",
@@ -122,23 +122,23 @@ def _build_minutes_actions(held: After, by: Viewer) -> dict[str, Action]:
     }
 
 
-def _build_actions(held: After, by: Viewer) -> dict[str, Action]:
+def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
     meeting, number = held.meeting, held.meeting.thread.number
 
-    def resolve(form: ResolveForm) -> str:
+    def resolve(form: CreateResolutionForm) -> str:
         data = form.cleaned_data | {"motion": UUID(form.cleaned_data["motion"])}
-        made = actions.resolve(number=number, by=by, now=held.now, **data)
+        made = actions.create_resolution(number=number, by=by, now=held.now, **data)
         return reverse("deliberation:resolution_desk", args=[made.thread.number])
 
-    def carry_on(form: CarryForm) -> str:
-        made = actions.carry_on(number=number, by=by, now=held.now, **form.cleaned_data)
+    def carry_on(form: FollowUpMeetingForm) -> str:
+        made = actions.create_follow_up_meeting(number=number, by=by, now=held.now, **form.cleaned_data)
         return reverse("meetings:keep", args=[made.thread.number])
 
     return _build_minutes_actions(held, by) | {
         "resolve": Action(
             _("形成决议"),
             resolve,
-            partial(ResolveForm, motions=[(str(row.uuid), row.text[:120]) for row in held.open_motions]),
+            partial(CreateResolutionForm, motions=[(str(row.uuid), row.text[:120]) for row in held.open_motions]),
             offered=bool(held.open_motions),
             note=_("决议有自己的编号和公开页面。下一步明确承办单位和办理时限。"),
             success=_("已形成决议。"),
@@ -148,10 +148,10 @@ def _build_actions(held: After, by: Viewer) -> dict[str, Action]:
         "carry": Action(
             _("召开后续会议"),
             carry_on,
-            lambda *sent: CarryForm(
+            lambda *sent: FollowUpMeetingForm(
                 *sent,
                 procedures=[(one.code, one.name) for one in list_procedures_in_force(held.today) if not one.steps],
-                initial={"procedure": FOLLOWING.get(meeting.kind, "talk"), "title": meeting.title},
+                initial={"procedure": NEXT_MEETING_KIND.get(meeting.kind, "talk"), "title": meeting.title},
             ),
             note=_("本次会议涉及的事项会列入新会议的议程。"),
             success=_("后续会议已新建。"),
@@ -162,7 +162,7 @@ def _build_actions(held: After, by: Viewer) -> dict[str, Action]:
     }
 
 
-def _list_papers(held: After) -> list[Link]:
+def _list_printout_links(held: MeetingFollowUp) -> list[Link]:
     state = held.state
     before = not held.over and held.meeting.state != Meeting.State.CANCELLED and state.items
     votes = before and state.procedure and state.procedure.majority
@@ -192,7 +192,7 @@ def _list_papers(held: After) -> list[Link]:
     ]
 
 
-def _find_turn(held: After, opinions: Link) -> MeetingNextStep | None:
+def _find_next_step(held: MeetingFollowUp, opinions: Link) -> MeetingNextStep | None:
     """Return the next step to suggest after a meeting: minutes, answers, a resolution or confirmation."""
     if held.minutes is None and held.state.procedure:
         return MeetingNextStep("minutes", _("纪要初稿已按会场记录生成，请核对后公布。"))
@@ -211,20 +211,20 @@ def _find_turn(held: After, opinions: Link) -> MeetingNextStep | None:
     return None
 
 
-def extend_record(request: Request, meeting: Meeting) -> MeetingRecordExtension:
+def extend_meeting_record(request: Request, meeting: Meeting) -> MeetingRecordExtension:
     """Return the actions, links and results that deliberation adds to a meeting's staff page."""
-    held = after(meeting, now=timezone.now())
+    held = load_meeting_follow_up(meeting, now=timezone.now())
     address = reverse("deliberation:opinions", args=[meeting.thread.number])
     opinions = Link(_("答复意见"), address, "send", _("会后办理"))
-    found = build_paper_vote(meeting, held.state, request.viewer, held.now)
-    turn = _find_turn(held, opinions) if held.over else None
+    found = build_paper_vote_action(meeting, held.state, request.viewer, held.now)
+    turn = _find_next_step(held, opinions) if held.over else None
     if found and found["vote"].offered and not held.read.said.undecided:
         turn = MeetingNextStep(
             "vote", _("会开完后，照签到表和计票单登记表决结果；也可以进入会场边开边记。"), first=True
         )
     return MeetingRecordExtension(
-        actions=found | (_build_actions(held, request.viewer) if held.over else {}),
-        links=[*([opinions] if held.opinions else []), *_list_papers(held)],
+        actions=found | (_build_post_meeting_actions(held, request.viewer) if held.over else {}),
+        links=[*([opinions] if held.opinions else []), *_list_printout_links(held)],
         turn=turn,
         template="deliberation/results.html",
         context={"held": held},
@@ -233,12 +233,12 @@ def extend_record(request: Request, meeting: Meeting) -> MeetingRecordExtension:
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def keep_minutes(request: Request, number: str, what: str = "") -> HttpResponse:
+def serve_legacy_minutes_page(request: Request, number: str, what: str = "") -> HttpResponse:
     """Redirect the former post-meeting page to the meeting's record, while still accepting its forms."""
-    held = after(get_managed_meeting_or_404(request, number), now=timezone.now())
+    held = load_meeting_follow_up(get_managed_meeting_or_404(request, number), now=timezone.now())
     if not held.over:
         raise Http404
-    subject, action = build_meeting_subject(held.meeting), _build_actions(held, request.viewer).get(what)
+    subject, action = build_meeting_subject(held.meeting), _build_post_meeting_actions(held, request.viewer).get(what)
     if request.method != "POST":
         return redirect(f"{subject.url}?do={what}" if action else subject.url)
     if action is None:

@@ -10,8 +10,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.apps.deliberation.desk.sent import Choices, Done, Rest, Sent
-from mulin.apps.deliberation.queries.comers import Comer, comers
+from mulin.apps.deliberation.desk.sent import ActResult, Choices, Rest, SubmittedAct
+from mulin.apps.deliberation.queries.comers import SignInMatch, find_people_to_sign_in
 from mulin.apps.deliberation.rules import arrivals
 from mulin.apps.deliberation.rules.arrivals import Arrival
 from mulin.core import gate
@@ -31,7 +31,7 @@ from mulin.core.refusals import Refusal
 NAME = "name"  # nobody of the register: signed in by what was typed
 ADULT, GUEST = "adult", "guest"  # answers about a registered person who may have no vote
 ANOTHER = "+"  # ends an answer: she is not the one of that name who is there
-USUAL = (
+CAPACITY_PRIORITY = (
     Capacity.RESIDENT,
     Capacity.REPRESENTATIVE,
     Capacity.MEMBER,
@@ -43,7 +43,7 @@ USUAL = (
 )
 
 
-def _capacity(sent: Sent, comer: Comer) -> str:
+def _choose_capacity(sent: SubmittedAct, comer: SignInMatch) -> str:
     """Return an attendee's capacity: from the meeting's list or an office held, else from the procedure."""
     if comer.office is not None:
         return Capacity.OFFICE
@@ -57,10 +57,10 @@ def _capacity(sent: Sent, comer: Comer) -> str:
         return Capacity.RESIDENT
     if sent.meeting.roll.filter(person=None, name=comer.person.name if comer.person else comer.name).count() == 1:
         return ""  # she was listed by her name alone
-    return Capacity.GUEST if sent.state.roll else next(one for one in USUAL if one in entitled)
+    return Capacity.GUEST if sent.state.roll else next(one for one in CAPACITY_PRIORITY if one in entitled)
 
 
-def _picked(sent: Sent, key: str, typed: str) -> Comer:
+def _parse_picked_attendee(sent: SubmittedAct, key: str, typed: str) -> SignInMatch:
     """Return the attendee whom the form picked among several matches."""
     kind, _colon, value = key.removesuffix(ANOTHER).partition(":")
     try:
@@ -68,23 +68,23 @@ def _picked(sent: Sent, key: str, typed: str) -> Comer:
     except ValueError as bad:
         raise Refusal(_("请再选一次。")) from bad
     if kind == "listed" and uuid:
-        return Comer(typed, "", listed=uuid)
+        return SignInMatch(typed, "", listed=uuid)
     if kind == "office" and uuid:
-        return Comer(typed, "", office=Office.objects.select_related("person", "group").get(uuid=uuid))
+        return SignInMatch(typed, "", office=Office.objects.select_related("person", "group").get(uuid=uuid))
     if kind in {"person", ADULT, GUEST} and uuid:
-        return Comer(
+        return SignInMatch(
             typed,
             "",
             person=gate.get_visible_or_404(Person.objects.select_related("place"), sent.by, "read", uuid=uuid),
         )
-    return Comer(typed, "")
+    return SignInMatch(typed, "")
 
 
-def _meant(sent: Sent, typed: str) -> Comer:
-    return _one_of(comers(typed, sent.meeting, sent.by, sent.now), typed)
+def _identify_attendee(sent: SubmittedAct, typed: str) -> SignInMatch:
+    return _require_single_match(find_people_to_sign_in(typed, sent.meeting, sent.by, sent.now), typed)
 
 
-def _one_of(found: list[Comer], typed: str) -> Comer:
+def _require_single_match(found: list[SignInMatch], typed: str) -> SignInMatch:
     """Return the only attendee who matches the typed text.
 
     Raises
@@ -104,35 +104,37 @@ def _one_of(found: list[Comer], typed: str) -> Comer:
     raise Choices(said, [(one.key, one.name, one.note) for one in found])
 
 
-def _who(sent: Sent, comer: Comer) -> dict[str, Any]:
+def _build_sign_in_arguments(sent: SubmittedAct, comer: SignInMatch) -> dict[str, Any]:
     """Return the keyword arguments that identify an attendee in a sign-in or a sheet line."""
     return {
         "person": comer.person if comer.office is None and comer.listed is None else None,
         "office": comer.office,
         "listed": comer.listed,
         "name": comer.name,
-        "capacity": _capacity(sent, comer),
+        "capacity": _choose_capacity(sent, comer),
         "of_age": sent.data.get("pick", "").startswith(ADULT),
         "another": sent.data.get("pick", "").endswith(ANOTHER),
     }
 
 
-def _said(row: Attendance) -> Done:
-    return Done(_("%(name)s 签到了。") % {"name": row.name}, seat=str(row.uuid))
+def _build_signed_in_result(row: Attendance) -> ActResult:
+    return ActResult(_("%(name)s 签到了。") % {"name": row.name}, seat=str(row.uuid))
 
 
-def _same_name(doubt: Namesake, key: str) -> Choices:
+def _build_namesake_question(doubt: Namesake, key: str) -> Choices:
     return Choices(str(doubt), [(key + ANOTHER, doubt.seat.name, _("是另一位，签到"))])
 
 
-def come(sent: Sent) -> Done:
+def handle_sign_in(sent: SubmittedAct) -> ActResult:
     """Sign an attendee in; somebody already present keeps one seat, whose id the device is told."""
     typed = sent.data["who"]
-    comer = _picked(sent, sent.data["pick"], typed) if sent.data["pick"] else _meant(sent, typed)
+    comer = (
+        _parse_picked_attendee(sent, sent.data["pick"], typed) if sent.data["pick"] else _identify_attendee(sent, typed)
+    )
     try:
-        return _said(actions.sign_in_attendee(**_who(sent, comer), **sent.how))
+        return _build_signed_in_result(actions.sign_in_attendee(**_build_sign_in_arguments(sent, comer), **sent.how))
     except Namesake as doubt:
-        raise _same_name(doubt, sent.data["pick"] or comer.key) from doubt
+        raise _build_namesake_question(doubt, sent.data["pick"] or comer.key) from doubt
     except (NoVote, AgeUnclear) as doubt:
         if comer.person is None or comer.listed is not None:
             raise
@@ -143,26 +145,28 @@ def come(sent: Sent) -> Done:
         raise Choices(str(doubt), offered) from doubt
 
 
-def come_by_photo(sent: Sent) -> Done:
+def handle_card_sign_in(sent: SubmittedAct) -> ActResult:
     """Sign an attendee in from a photo of the QR code on a neighbour card."""
     found = read_qr_codes(sent.data["photo"].read())
     if not found:
         raise Refusal(_("照片上没有看清二维码，请靠近一点再拍，或者输入卡号。"))
-    return _said(actions.sign_in_attendee(**_who(sent, _meant(sent, found[0])), **sent.how))
+    return _build_signed_in_result(
+        actions.sign_in_attendee(**_build_sign_in_arguments(sent, _identify_attendee(sent, found[0])), **sent.how)
+    )
 
 
-def come_for_unit(sent: Sent) -> Done:
+def handle_unit_sign_in(sent: SubmittedAct) -> ActResult:
     """Sign in the representative of a unit."""
     unit = Group.objects.filter(uuid=sent.data["unit"]).first()
     try:
-        return _said(
+        return _build_signed_in_result(
             actions.sign_in_attendee(unit=unit, name=sent.data["who"], another=bool(sent.data["pick"]), **sent.how)
         )
     except Namesake as doubt:
-        raise _same_name(doubt, NAME) from doubt
+        raise _build_namesake_question(doubt, NAME) from doubt
 
 
-def come_by_proxy(sent: Sent) -> Done:
+def handle_proxy_sign_in(sent: SubmittedAct) -> ActResult:
     """Sign in an absent person on the meeting's list as represented by an attendee."""
     seat, wanted = sent.meeting.attendance.get(uuid=sent.seat()), build_name_key(sent.data["absent"])
     found = [line for line in sent.meeting.roll.select_related("person") if build_name_key(line.name) == wanted]
@@ -171,16 +175,19 @@ def come_by_proxy(sent: Sent) -> Done:
     if len(found := at_home or found) != 1:
         raise Refusal(_("名单上没有“%(who)s”，或者不止一位。") % {"who": sent.data["absent"]})
     row = actions.sign_in_attendee(listed=found[0].uuid, proxy=seat.uuid, **sent.how)
-    return Done(_("%(name)s 由 %(other)s 代为参加。") % {"name": row.name, "other": seat.name}, seat=str(row.uuid))
+    return ActResult(_("%(name)s 由 %(other)s 代为参加。") % {"name": row.name, "other": seat.name}, seat=str(row.uuid))
 
 
-def sheet(sent: Sent) -> Done:
+def handle_sign_in_sheet(sent: SubmittedAct) -> ActResult:
     """Sign in everybody on a paper sheet; unreadable lines stay in the form, each with a reason.
 
     Each line is an act whose uuid derives from its text, so resending a sheet signs nobody in twice.
     """
     start = timezone.localtime(sent.state.starts_at or sent.now)
-    read = [(line.typed, _on_sheet(sent, line, start)) for line in arrivals.read(sent.data["sheet"])]
+    read = [
+        (line.typed, _resolve_sheet_line(sent, line, start))
+        for line in arrivals.parse_sign_in_sheet(sent.data["sheet"])
+    ]
     lines = [one for _typed, one in read if isinstance(one, SignInLine)]
     seats = iter(actions.record_sign_in_sheet(number=sent.number, lines=lines, by=sent.by, now=sent.now))
     came, left = 0, []
@@ -194,20 +201,22 @@ def sheet(sent: Sent) -> Done:
     if left:
         why = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in left)
         raise Rest(f"{said}\n{why}", {"sheet": "\n".join(line for line, _why in left)})
-    return Done(said)
+    return ActResult(said)
 
 
-def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> SignInLine | Refusal:
+def _resolve_sheet_line(sent: SubmittedAct, line: Arrival, start: datetime) -> SignInLine | Refusal:
     """Return a sheet line's attendee with arrival and departure times, or the refusal that explains the fault."""
     try:
-        at = arrivals.on(start, line.came) if line.came else min(start, sent.at)
-        went = arrivals.on(start, line.went) if line.went else None
-        found = comers(line.who, sent.meeting, sent.by, sent.now, door=line.door)
+        at = arrivals.resolve_meeting_time(start, line.came) if line.came else min(start, sent.at)
+        went = arrivals.resolve_meeting_time(start, line.went) if line.went else None
+        found = find_people_to_sign_in(line.who, sent.meeting, sent.by, sent.now, door=line.door)
         if not (found or line.is_one_name):
             said = _("没有查到“%(who)s”。一行只写一位的姓名、门牌和时间，别的话不写；名字分两段的，中间写“·”。")
             return Refusal(said % {"who": line.who})
-        comer = _one_of(found, line.who) if found else Comer(line.who, "")  # she was there, known or not
+        comer = (
+            _require_single_match(found, line.who) if found else SignInMatch(line.who, "")
+        )  # she was there, known or not
     except Refusal as refusal:
         return refusal
     act = uuid5(sent.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")
-    return SignInLine(**_who(sent, comer), at=at, went=went, act=act)
+    return SignInLine(**_build_sign_in_arguments(sent, comer), at=at, went=went, act=act)

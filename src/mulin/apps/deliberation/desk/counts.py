@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk.sent import Choices
-from mulin.apps.deliberation.forms.room import NUMBERS, CorrectionForm
+from mulin.apps.deliberation.forms.room import COUNT_FIELD_LABELS, CountCorrectionForm
 from mulin.apps.deliberation.models import Motion
-from mulin.apps.deliberation.queries.meeting import Record, record
+from mulin.apps.deliberation.queries.meeting import MeetingRecord, load_meeting_record
 from mulin.apps.deliberation.rules import counting
 from mulin.core import gate
 from mulin.core.meetings.queries import HELD_STATES
@@ -28,7 +28,7 @@ from mulin.core.workbench import Action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def ask_about_missing(motion: Motion, answer: str) -> None:
+def confirm_missing_votes(motion: Motion, answer: str) -> None:
     """Ask for confirmation if fewer votes were counted than voters present, unless `answer` confirms that gap.
 
     Raises
@@ -46,19 +46,21 @@ def ask_about_missing(motion: Motion, answer: str) -> None:
         raise Choices(said % facts, [(key, _("数过了，这 %(n)s 位没有表决") % facts, "")])
 
 
-def _build_correction(request: Request, read: Record, motion: UUID) -> Action:
+def _build_count_correction_action(request: Request, read: MeetingRecord, motion: UUID) -> Action:
     moved = read.said.motions[str(motion)]
     counts = moved.vote.counts if moved.vote else ()
-    initial = {f"{one.channel}_{name}": getattr(one, name) for one in counts for name in NUMBERS}
+    initial = {f"{one.channel}_{name}": getattr(one, name) for one in counts for name in COUNT_FIELD_LABELS}
     initial |= {name: sum(getattr(one, name) for one in counts) for name in ("area", "area_yes")}
 
-    def correct(form: CorrectionForm) -> None:
+    def correct(form: CountCorrectionForm) -> None:
         data, by, now = form.cleaned_data, request.viewer, timezone.now()
         facts = {name: data[name] for name in ("counts", "reason", "based_on", "act")}
         try:
             with write_to_register(by=by, now=now):
-                row = actions.correct_count(number=read.meeting.thread.number, motion=motion, by=by, now=now, **facts)
-                ask_about_missing(row, data["pick"])
+                row = actions.correct_vote_count(
+                    number=read.meeting.thread.number, motion=motion, by=by, now=now, **facts
+                )
+                confirm_missing_votes(row, data["pick"])
         except Choices as question:
             form.choices = question.choices
             raise
@@ -66,7 +68,7 @@ def _build_correction(request: Request, read: Record, motion: UUID) -> Action:
     return Action(
         _("更正票数"),
         correct,
-        partial(CorrectionForm, initial=initial, channels=counting.procedure_of(read.held).channels),
+        partial(CountCorrectionForm, initial=initial, channels=counting.get_meeting_procedure(read.held).channels),
         note=_("更正前后的票数都会公开。已公布的纪要和已张贴的结果，需要另行修改。"),
         success=_("票数已更正。"),
         intro="deliberation/count_intro.html",
@@ -75,21 +77,21 @@ def _build_correction(request: Request, read: Record, motion: UUID) -> Action:
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def count(request: Request, number: str, motion: UUID) -> HttpResponse:
+def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse:
     """Correct a motion's vote figures or, with `?do=reopen`, reopen a motion whose vote was invalid."""
     meeting = get_managed_meeting_or_404(request, number)
     gate.get_visible_or_404(meeting.motions.all(), request.viewer, "read", uuid=motion)
-    read = record(meeting)
+    read = load_meeting_record(meeting)
     moved = read.said.motions[str(motion)]
     reopening = "reopen" in request.POST or get_requested_action(request) == "reopen"
     subject = build_meeting_subject(
         meeting,
         lambda: {
             "motion": moved,
-            "account": counting.account(read.held, moved),
-            "doubt": counting.questioned(read.held, moved),
+            "account": counting.describe_motion_result(read.held, moved),
+            "doubt": counting.find_vote_invalidity(read.held, moved),
             "reopening": reopening,
-            "by_area": counting.procedure_of(read.held).by_area,
+            "by_area": counting.get_meeting_procedure(read.held).by_area,
             "act": uuid4(),
         },
     )
@@ -99,9 +101,11 @@ def count(request: Request, number: str, motion: UUID) -> HttpResponse:
         return redirect(subject.url)
     reopen = Action(
         _("重新审议动议"),
-        lambda _form: actions.reopen(number=number, motion=motion, by=request.viewer, now=timezone.now()),
+        lambda _form: actions.reopen_motion(number=number, motion=motion, by=request.viewer, now=timezone.now()),
         note=_("这次表决作废，动议需要重新表决。原票数留在公开台账。"),
         success=_("这次表决不算，重新来议。"),
         intro="deliberation/count_intro.html",
     )
-    return serve_action(request, subject, reopen if reopening else _build_correction(request, read, motion))
+    return serve_action(
+        request, subject, reopen if reopening else _build_count_correction_action(request, read, motion)
+    )

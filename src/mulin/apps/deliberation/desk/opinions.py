@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.forms.after import AnswerForm
+from mulin.apps.deliberation.forms.after import OpinionAnswerForm
 from mulin.apps.deliberation.models import Opinion, Side
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -24,24 +24,24 @@ from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column,
 WAITING = "waiting"
 
 
-def _link_answer(request: Request, row: Opinion) -> str:
+def _build_answer_url(request: Request, row: Opinion) -> str:
     return f"{request.path}?do=answer&opinion={row.uuid}"
 
 
 def _build_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]) -> Action:
-    def answer(form: AnswerForm) -> str:
+    def answer(form: OpinionAnswerForm) -> str:
         number, by, now = meeting.thread.number, request.viewer, timezone.now()
         data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
         with batch_meeting_actions(number, by=by, now=now):
             for row in rows:
-                actions.answer(number=number, opinion=row.uuid, by=by, now=now, **data)
+                actions.answer_opinion(number=number, opinion=row.uuid, by=by, now=now, **data)
         following = meeting.opinions.filter(answer="").order_by("at", "pk").first()
-        return _link_answer(request, following) if following else request.path
+        return _build_answer_url(request, following) if following else request.path
 
     return Action(
         _("答复意见"),
         answer,
-        AnswerForm,
+        OpinionAnswerForm,
         note=_("处理结果和理由会立即公开，不能修改。保存后接着答复下一条。"),
         success=_("答复已公开。"),
         button=_("公开答复"),
@@ -65,7 +65,7 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
     def build_answer_cell(row: Opinion) -> Cell:
         if row.answer:
             return Cell(row.get_answer_display(), note=row.reason[:24] + ("…" if row.reason[24:] else ""))
-        return Cell(_("答复"), href=_link_answer(request, row), style="button", value="")
+        return Cell(_("答复"), href=_build_answer_url(request, row), style="button", value="")
 
     listing = Listing(
         title=_("会上意见"),

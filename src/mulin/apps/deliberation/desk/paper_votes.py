@@ -17,7 +17,9 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action
 
 
-def build_paper_vote(meeting: Meeting, state: rules.MeetingState, by: Viewer, now: datetime) -> dict[str, Action]:
+def build_paper_vote_action(
+    meeting: Meeting, state: rules.MeetingState, by: Viewer, now: datetime
+) -> dict[str, Action]:
     """Return the paper vote action keyed by name, or an empty dict if the meeting cannot decide drafts."""
     procedure = state.procedure
     if state.kind not in drafts.DRAFT_MEETING_KINDS or procedure is None:
@@ -44,7 +46,7 @@ def build_paper_vote(meeting: Meeting, state: rules.MeetingState, by: Viewer, no
 
     def record(form: PaperVoteForm) -> str:
         key = form.cleaned_data["key"]
-        made = actions.record_vote(number=meeting.thread.number, vote=form.build_vote(), by=by, now=now, key=key)
+        made = actions.record_paper_vote(number=meeting.thread.number, vote=form.build_vote(), by=by, now=now, key=key)
         # Go on to the new resolution only if no other agenda item is still waiting for a result.
         over = made and not any(order != form.cleaned_data["item"] for order in waiting)
         return reverse("deliberation:resolution_desk", args=[made.thread.number]) if made and over else ""

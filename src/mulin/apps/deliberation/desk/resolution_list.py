@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
-from mulin.apps.deliberation.table import resolution_table
+from mulin.apps.deliberation.table import list_resolution_export_rows
 from mulin.core.exports import NOBODY
 from mulin.core.groups.models import Group
 from mulin.core.meetings.views import listing as meetings
@@ -72,8 +72,8 @@ def _build_owners_cell(row: Resolution) -> Cell:
 def list_resolutions(request: Request) -> HttpResponse:
     """List the resolutions of the places where the viewer runs meetings."""
     viewer, now = request.viewer, timezone.now()
-    rows = queries.resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
-    late = queries.resolutions(viewer, now=now, state=queries.LATE).values("pk")
+    rows = queries.list_visible_resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
+    late = queries.list_visible_resolutions(viewer, now=now, state=queries.LATE).values("pk")
 
     def in_states(found: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:
         return found.filter(Q(state__in=states) | Q(pk__in=late) if queries.LATE in states else Q(state__in=states))
@@ -109,7 +109,7 @@ def list_resolutions(request: Request) -> HttpResponse:
             ),
         ],
         key="thread__number",
-        export=Export(NOBODY, resolution_table),
+        export=Export(NOBODY, list_resolution_export_rows),
         empty=_("暂无决议"),
     )
     return serve_list(request, listing)

@@ -16,12 +16,19 @@ from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk.resolution_list import TITLE, build_status_cell, find_due_day
-from mulin.apps.deliberation.forms.after import DoneForm, DutyForm, PlainForm, PostForm, RevokeForm, StrikeForm
+from mulin.apps.deliberation.forms.after import (
+    DeleteDutyForm,
+    DutyDoneForm,
+    DutyForm,
+    PostResolutionForm,
+    RevokeResolutionForm,
+    TokenOnlyForm,
+)
 from mulin.apps.deliberation.forms.objections import ObjectionAnswerForm
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
-from mulin.apps.deliberation.queries.resolutions import Shown
-from mulin.apps.deliberation.views.resolutions import resolution_of
+from mulin.apps.deliberation.queries.resolutions import ResolutionPage
+from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
@@ -52,12 +59,12 @@ HEADINGS: dict[str, Heading] = {
 }
 
 
-def _list_reportable(held: Shown) -> list[Duty]:
+def _list_reportable_duties(held: ResolutionPage) -> list[Duty]:
     """Return the open duties that belong to no matter; the others are reported on their matter."""
     return [one.duty for one in held.duties if not one.duty.number and not one.duty.done_at]
 
 
-def _list_waiting(held: Shown) -> list[tuple[str, str]]:
+def _list_unanswered_objections(held: ResolutionPage) -> list[tuple[str, str]]:
     """Return unanswered objections as form choices, each with its text and its author."""
     return [
         (str(one.order), f"{one.order}. {one.text.text} — {one.person.name if one.person else one.name or _('匿名')}")
@@ -70,8 +77,8 @@ def _is_posting_over(row: Resolution) -> bool:
     return row.state == State.POSTED and row.posted_until is not None and row.posted_until <= timezone.localdate()
 
 
-def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
-    row, waiting, reportable = held.resolution, _list_waiting(held), _list_reportable(held)
+def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Action]:
+    row, waiting, reportable = held.resolution, _list_unanswered_objections(held), _list_reportable_duties(held)
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
     duties, unposted = [one.duty for one in held.duties], row.state == State.PASSED
     written = [
@@ -80,14 +87,14 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
     matters = [(thread.number, f"{thread.number} {thread.title}"[:80]) for thread in held.matters]
     action = partial(Action, group=_("办理"))
 
-    def post(form: PostForm) -> None:
+    def post(form: PostResolutionForm) -> None:
         photo = form.cleaned_data.pop("photo")
-        actions.post(photo=photo.read() if photo else None, **how, **form.cleaned_data)
+        actions.post_resolution(photo=photo.read() if photo else None, **how, **form.cleaned_data)
 
     return {
         "duty": action(
             _("新增分工"),
-            lambda form: actions.set_duty(**how, **form.cleaned_data),
+            lambda form: actions.add_duty(**how, **form.cleaned_data),
             lambda *sent: DutyForm(*sent, units=list_units_for_place(row.place_path), matters=matters),
             offered=unposted,
             note=_("分工会公开。张贴公示以后不能再修改。"),
@@ -95,8 +102,8 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
         ),
         "strike": action(
             _("删除分工"),
-            lambda form: actions.strike_duty(**how, **form.cleaned_data),
-            partial(StrikeForm, duties=written),
+            lambda form: actions.delete_duty(**how, **form.cleaned_data),
+            partial(DeleteDutyForm, duties=written),
             offered=unposted and bool(duties),
             note=_("删除会留在公开台账。需要修改的，删除后重新添加。"),
             icon="trash-2",
@@ -104,7 +111,7 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
         "post": action(
             _("张贴公示"),
             post,
-            PostForm,
+            PostResolutionForm,
             offered=unposted and bool(duties),
             note=_("公示期从张贴当天算起，分工从此不能修改。位置和照片会公开。"),
             success=_("已登记公示。"),
@@ -122,8 +129,8 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
         ),
         "force": action(
             _("确认生效"),
-            lambda form: actions.put_in_force(**how, **form.cleaned_data),
-            PlainForm,
+            lambda form: actions.put_resolution_in_force(**how, **form.cleaned_data),
+            TokenOnlyForm,
             offered=_is_posting_over(row) and not waiting,
             note=_("生效后不再接受异议，各项分工进入承办单位的待办。"),
             paper=_("公示期间交来的异议条"),
@@ -132,16 +139,18 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
         ),
         "done": action(
             _("登记办结"),
-            lambda form: actions.finish_duty(**how, **form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}),
-            partial(DoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable]),
+            lambda form: actions.record_duty_done(
+                **how, **form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
+            ),
+            partial(DutyDoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable]),
             offered=row.state == State.IN_FORCE and bool(reportable),
             note=_("办理情况会公开。关联了事项的分工，请在该事项里办结。"),
             icon="check",
         ),
         "revoke": Action(
             _("撤销决议"),
-            lambda form: actions.revoke(**how, **form.cleaned_data),
-            RevokeForm,
+            lambda form: actions.revoke_resolution(**how, **form.cleaned_data),
+            RevokeResolutionForm,
             offered=row.state in {State.PASSED, State.POSTED, State.IN_FORCE},
             note=_("原因会公开，撤销后不能恢复。"),
             success=_("决议已撤销。"),
@@ -151,7 +160,7 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
     }
 
 
-def _list_links(row: Resolution) -> dict[str, Link]:
+def _list_resolution_links(row: Resolution) -> dict[str, Link]:
     number, meeting = row.thread.number, row.meeting.thread.number
     links = {
         "print": Link(_("打印结果"), reverse("deliberation:paper_pdf", args=[meeting, "result"]), "printer", _("其他")),
@@ -164,7 +173,7 @@ def _list_links(row: Resolution) -> dict[str, Link]:
     return links
 
 
-def _find_turn(held: Shown, offered: set[str], links: dict[str, Link]) -> MeetingNextStep | None:
+def _find_next_step(held: ResolutionPage, offered: set[str], links: dict[str, Link]) -> MeetingNextStep | None:
     row = held.resolution
     own = {
         "answer": _("答复公示期间收到的异议，全部答复后决议才能生效。"),
@@ -189,7 +198,7 @@ def _find_turn(held: Shown, offered: set[str], links: dict[str, Link]) -> Meetin
     )
 
 
-def _build_context(held: Shown, turn: MeetingNextStep | None) -> dict[str, Any]:
+def _build_resolution_context(held: ResolutionPage, turn: MeetingNextStep | None) -> dict[str, Any]:
     row, today = held.resolution, timezone.localdate()
     names = (_("通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
     return {
@@ -204,16 +213,19 @@ def _build_context(held: Shown, turn: MeetingNextStep | None) -> dict[str, Any]:
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def show_resolution(request: Request, number: str, what: str = "") -> HttpResponse:
+def manage_resolution(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a resolution's staff page and run its actions; `what` names an action in the page's former URL."""
-    viewer, row = request.viewer, resolution_of(request, number)
+    viewer, row = request.viewer, get_resolution_or_404(request, number)
     gate.require_permission(viewer, "keep", row)
-    held, url = queries.shown(row, viewer, now=timezone.now()), reverse("deliberation:resolution_desk", args=[number])
-    found, links = _build_actions(held, viewer), _list_links(row)
+    held, url = (
+        queries.build_resolution_page(row, viewer, now=timezone.now()),
+        reverse("deliberation:resolution_desk", args=[number]),
+    )
+    found, links = _build_resolution_actions(held, viewer), _list_resolution_links(row)
     # Links to an action's former URL lead to the record; forms posted there are still accepted.
     if what and request.method != "POST":
         return redirect(f"{url}?do={what}" if what in found else url)
-    turn = _find_turn(held, {name for name, action in found.items() if action.offered}, links)
+    turn = _find_next_step(held, {name for name, action in found.items() if action.offered}, links)
     record = Record(
         title=Truncator(row.text).chars(40),
         url=url,
@@ -221,7 +233,7 @@ def show_resolution(request: Request, number: str, what: str = "") -> HttpRespon
         parent=Link(TITLE, reverse("deliberation:resolutions_desk")),
         template="deliberation/resolution_record.html",
         facts="deliberation/resolution_facts.html",
-        context=partial(_build_context, held, turn),
+        context=partial(_build_resolution_context, held, turn),
         default_post=what,
         dated=row,
         group_post=number,

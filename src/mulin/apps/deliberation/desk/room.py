@@ -14,11 +14,11 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.cache import patch_cache_control
 
-from mulin.apps.deliberation.desk.acts import ACTS
-from mulin.apps.deliberation.desk.sent import Choices, Done, Rest, Sent
-from mulin.apps.deliberation.forms.room import NUMBERS
+from mulin.apps.deliberation.desk.acts import ROOM_HANDLERS
+from mulin.apps.deliberation.desk.sent import ActResult, Choices, Rest, SubmittedAct
+from mulin.apps.deliberation.forms.room import COUNT_FIELD_LABELS
 from mulin.apps.deliberation.models import Count, Side
-from mulin.apps.deliberation.queries.room import Standing, standing
+from mulin.apps.deliberation.queries.room import RoomPage, build_room_page
 from mulin.core import gate, offline
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
@@ -41,14 +41,14 @@ SHELL = OfflineShell(
 )
 
 
-class Fresh:
+class FreshUuid:
     """A template value that renders as a new uuid each time, so that every form gets its own."""
 
     def __str__(self) -> str:
         return str(uuid4())
 
 
-def _kept(request: Request, number: str) -> tuple[Meeting, Viewer]:
+def _get_managed_meeting_and_viewer(request: Request, number: str) -> tuple[Meeting, Viewer]:
     viewer = request.viewer
     rows = Meeting.objects.select_related("thread", "place")
     row = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
@@ -56,7 +56,7 @@ def _kept(request: Request, number: str) -> tuple[Meeting, Viewer]:
     return row, viewer
 
 
-def _usual(room: Standing) -> str:
+def _get_default_contribution_kind(room: RoomPage) -> str:
     """Return the default kind of contribution: opinion at a hearing, speech in a debate, otherwise remark."""
     procedure = room.state.procedure
     if procedure is not None and procedure.answer_opinions:
@@ -64,25 +64,28 @@ def _usual(room: Standing) -> str:
     return "speech" if procedure is not None and procedure.majority is not None else "remark"
 
 
-def _ballots(typed: dict[str, str]) -> list[tuple[str, list[tuple[str, Any, str]]]]:
+def _list_ballot_fields(typed: dict[str, str]) -> list[tuple[str, list[tuple[str, Any, str]]]]:
     """Return the count fields for paper and secret ballots, with the values typed so far."""
     sheets = [one for one in Count.Channel.choices if one[0] != Count.Channel.HAND]
     return [
-        (str(name), [(f"{code}_{part}", label, typed.get(f"{code}_{part}", "")) for part, label in NUMBERS.items()])
+        (
+            str(name),
+            [(f"{code}_{part}", label, typed.get(f"{code}_{part}", "")) for part, label in COUNT_FIELD_LABELS.items()],
+        )
         for code, name in sheets
     ]
 
 
-def _item(given: str | None) -> int:
+def _parse_item_number(given: str | None) -> int:
     return int(given) if given and given.isascii() and given.isdigit() and len(given) < 4 else 0
 
 
-def _show(
+def _render_room_page(
     request: Request, row: Meeting, viewer: Viewer, item: int, typed: dict[str, Any] | None = None
 ) -> HttpResponse:
     """Render the meeting room page; `typed` holds the refused input, by form."""
     now, typed = timezone.now(), typed or {}
-    room = standing(row, viewer, now, item=item)
+    room = build_room_page(row, viewer, now, item=item)
     heard = [one.about for one in room.state.items.values() if one.about and row.procedure.startswith("delegates@")]
     context = {
         "room": room,
@@ -91,12 +94,12 @@ def _show(
         "procedure": room.state.procedure,
         "left_out": describe_roll_shortfall(room.state) if room.phase == "before" else "",
         "sent": beforehand.list_pre_meeting_input(row, viewer) if room.phase in {"before", "open"} else [],
-        "usual": _usual(room),
+        "usual": _get_default_contribution_kind(room),
         "typed": typed,
         "here": reverse("deliberation:room", args=[row.thread.number]),
-        "fresh": Fresh(),
+        "fresh": FreshUuid(),
         "sides": Side.choices,
-        "ballots": _ballots(typed.get("count", {})),
+        "ballots": _list_ballot_fields(typed.get("count", {})),
         "units": list_units_for_place(row.place_path) if room.phase in {"before", "open"} else (),
         "owner": viewer.ref.removeprefix("login:"),
         "on": request.GET.get("on", ""),
@@ -105,21 +108,23 @@ def _show(
 
 
 @declare_page_access(verb="meeting.call")
-def room(request: Request, number: str) -> HttpResponse:
+def show_meeting_room(request: Request, number: str) -> HttpResponse:
     """Show the meeting room page in its current state."""
-    return _show(request, *_kept(request, number), _item(request.GET.get("item")))
+    return _render_room_page(
+        request, *_get_managed_meeting_and_viewer(request, number), _parse_item_number(request.GET.get("item"))
+    )
 
 
-def _moment(given: datetime | None, now: datetime) -> datetime:
+def _clamp_act_time(given: datetime | None, now: datetime) -> datetime:
     """Return the time of an act, capped at now in case the device's clock runs ahead."""
     return min(given, now) if given else now
 
 
-def _wrong(form: Any) -> str:
+def _join_form_errors(form: Any) -> str:
     return " ".join(str(error) for errors in form.errors.values() for error in errors)
 
 
-def _refused(no: Refusal) -> dict[str, Any]:
+def _build_refusal_response(no: Refusal) -> dict[str, Any]:
     """Return a refusal's message, with any choices to pick from and any input left unprocessed."""
     answer: dict[str, Any] = {"error": str(no)}
     if isinstance(no, Choices):
@@ -129,48 +134,50 @@ def _refused(no: Refusal) -> dict[str, Any]:
     return answer
 
 
-def _do(request: Request, row: Meeting, viewer: Viewer, what: str) -> Done | dict[str, Any]:
+def _run_room_handler(request: Request, row: Meeting, viewer: Viewer, what: str) -> ActResult | dict[str, Any]:
     """Validate a room form and run its handler; return the result, or a dict that explains the refusal."""
-    kind, do = ACTS[what]
+    kind, do = ROOM_HANDLERS[what]
     form, now = kind(request.POST, request.FILES), timezone.now()
     if not form.is_valid():
-        return {"error": _wrong(form)}
+        return {"error": _join_form_errors(form)}
     data = form.cleaned_data
     try:
-        return do(Sent(row, data, viewer, now, _moment(data["at"], now), data["act"] or uuid4()))
+        return do(SubmittedAct(row, data, viewer, now, _clamp_act_time(data["at"], now), data["act"] or uuid4()))
     except AlreadyThere as there:
-        if _program(request):  # two recorders wrote her down: she sits there once, and what follows goes to that seat
-            return Done(str(there), seat=str(there.seat.uuid))
-        return _refused(there)
+        if _is_json_request(
+            request
+        ):  # two recorders wrote her down: she sits there once, and what follows goes to that seat
+            return ActResult(str(there), seat=str(there.seat.uuid))
+        return _build_refusal_response(there)
     except Refusal as no:
-        return _refused(no)
+        return _build_refusal_response(no)
 
 
-def _program(request: Request) -> bool:
+def _is_json_request(request: Request) -> bool:
     return request.headers.get("Accept") == "application/json"
 
 
 @declare_page_access(verb="meeting.call", get=False, post=True)
-def act(request: Request, number: str, what: str) -> HttpResponse:
+def submit_room_act(request: Request, number: str, what: str) -> HttpResponse:
     """Run one act of the meeting room; a device gets JSON (200, or 422 with the reason), a form gets the page."""
-    row, viewer = _kept(request, number)
-    if what not in ACTS:
+    row, viewer = _get_managed_meeting_and_viewer(request, number)
+    if what not in ROOM_HANDLERS:
         raise Http404
-    came = _do(request, row, viewer, what)
-    if _program(request):
-        answer = {"said": came.said, "seat": came.seat} if isinstance(came, Done) else came
-        return JsonResponse(answer, status=200 if isinstance(came, Done) else INVALID_FORM_STATUS)
-    item = _item(request.POST.get("item"))
-    if isinstance(came, Done):
+    came = _run_room_handler(request, row, viewer, what)
+    if _is_json_request(request):
+        answer = {"said": came.said, "seat": came.seat} if isinstance(came, ActResult) else came
+        return JsonResponse(answer, status=200 if isinstance(came, ActResult) else INVALID_FORM_STATUS)
+    item = _parse_item_number(request.POST.get("item"))
+    if isinstance(came, ActResult):
         messages.success(request, came.said)
         on = "slips" if what in {"options", "slips", "slip"} else "say"
         place = f"?item={item}&on={on}#{on}" if item else "?on=come#come"
         return redirect(reverse("deliberation:room", args=[number]) + place)
     typed = {**request.POST.dict(), **came.get("rest", {}), **came}
-    return _show(request, row, viewer, item, {_form(request, what): typed})
+    return _render_room_page(request, row, viewer, item, {_get_submitted_form_name(request, what): typed})
 
 
-def _form(request: Request, what: str) -> str:
+def _get_submitted_form_name(request: Request, what: str) -> str:
     """Return the name of the form that sent an act, since some forms have several buttons."""
     if what == "move" and request.POST.get("motion"):
         return "reword"
@@ -178,12 +185,12 @@ def _form(request: Request, what: str) -> str:
 
 
 @declare_page_access(everybody=True)
-def who(request: Request, number: str) -> HttpResponse:
+def show_room_status(request: Request, number: str) -> HttpResponse:
     """Return the login, CSRF token, entry count and server time, which a device checks before showing or sending."""
     viewer = request.viewer
     answer = JsonResponse({"owner": ""})
     if viewer.can_somewhere("meeting.call"):
-        row, viewer = _kept(request, number)
+        row, viewer = _get_managed_meeting_and_viewer(request, number)
         answer = JsonResponse(
             {
                 "owner": viewer.ref.removeprefix("login:"),
@@ -197,12 +204,12 @@ def who(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def shell(request: Request) -> HttpResponse:
+def show_offline_room_shell(request: Request) -> HttpResponse:
     """Show the room page that a device caches for offline use; it holds no personal data."""
     return render(request, "deliberation/room_shell.html")
 
 
 @declare_page_access(everybody=True)
-def worker(request: Request) -> HttpResponse:
+def serve_room_service_worker(request: Request) -> HttpResponse:
     """Serve the service worker of the meeting room pages."""
     return offline.serve_service_worker(request, SHELL)

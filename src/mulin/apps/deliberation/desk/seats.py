@@ -21,7 +21,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def who(request: Request, number: str, seat: UUID) -> HttpResponse:
+def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     """Move a sign-in from a namesake to the right person, or delete the sign-in of somebody who never came."""
     viewer, now = request.viewer, timezone.now()
     rows = Attendance.objects.select_related("meeting", "person__place")

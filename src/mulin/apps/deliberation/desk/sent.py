@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from mulin.apps.deliberation.queries.sitters import named, sitters
+from mulin.apps.deliberation.queries.sitters import get_attendee_by_name, list_room_attendees
 from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings import rules
@@ -18,7 +18,7 @@ from mulin.core.refusals import Refusal
 
 
 @dataclass(frozen=True)
-class Done:
+class ActResult:
     """The success message of an act in the meeting room, with the `seat` of a person just signed in."""
 
     said: str
@@ -42,7 +42,7 @@ class Rest(Refusal):
 
 
 @dataclass(frozen=True)
-class Sent:
+class SubmittedAct:
     """A submitted act of the meeting room; `at` precedes `now` if the device was offline."""
 
     meeting: Meeting
@@ -76,4 +76,6 @@ class Sent:
         """Return the uuid of the seat that the form names, directly or by the attendee's name or number."""
         if self.data.get("seat"):
             return UUID(str(self.data["seat"]))
-        return named(sitters(self.meeting, self.state, self.by, self.now), self.data["who"]).uuid
+        return get_attendee_by_name(
+            list_room_attendees(self.meeting, self.state, self.by, self.now), self.data["who"]
+        ).uuid

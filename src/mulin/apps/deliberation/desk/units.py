@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.forms.after import ReportForm
+from mulin.apps.deliberation.forms.after import DutyReportForm
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.core import gate
 from mulin.core.meetings.actions import answer_invitation
@@ -24,7 +24,7 @@ from mulin.core.workbench import Action, ActionSubject, Link, Record, serve_acti
 
 
 @declare_page_access(signed_in=True, post=True)
-def invitation(request: Request, uuid: UUID) -> HttpResponse:
+def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
     """Record whether an invitee attends a meeting, sends somebody else or declines."""
     by, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(
@@ -60,7 +60,7 @@ def invitation(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def duty(request: Request, uuid: UUID) -> HttpResponse:
+def report_duty_done(request: Request, uuid: UUID) -> HttpResponse:
     """Report a duty that belongs to no matter as done; a duty that cannot be reported now is only shown."""
     by, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(
@@ -80,8 +80,8 @@ def duty(request: Request, uuid: UUID) -> HttpResponse:
         return serve_record(request, record, next_step=Link(_("查看决议"), record.url))
     action = Action(
         _("办结"),
-        lambda form: actions.finish_duty(number=number, duty=uuid, by=by, now=now, **form.cleaned_data),
-        ReportForm,
+        lambda form: actions.record_duty_done(number=number, duty=uuid, by=by, now=now, **form.cleaned_data),
+        DutyReportForm,
         note=_("办理情况会显示在决议的公开页面上，提交后不能修改。"),
         success=_("已办结。"),
     )

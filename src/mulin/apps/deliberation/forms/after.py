@@ -17,12 +17,12 @@ from mulin.core.meetings.models import Attendance
 Choices = Sequence[tuple[str, str]]
 
 
-def offer(form: forms.Form, name: str, choices: Choices) -> None:
+def set_field_choices(form: forms.Form, name: str, choices: Choices) -> None:
     field: Any = form.fields[name]
     field.choices = choices
 
 
-class ResolveForm(TokenForm):
+class CreateResolutionForm(TokenForm):
     """The form that turns a passed motion into a resolution and names further matters that it settles."""
 
     motion = forms.ChoiceField(label=_("通过的动议"))
@@ -35,7 +35,7 @@ class ResolveForm(TokenForm):
 
     def __init__(self, *args: Any, motions: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "motion", motions)
+        set_field_choices(self, "motion", motions)
 
     def clean_matters(self) -> list[str]:
         """Split the typed matter numbers at spaces and commas."""
@@ -63,17 +63,17 @@ class DutyForm(TokenForm):
         matter.initial = choices[0][0] if choices else ""
 
 
-class StrikeForm(TokenForm):
+class DeleteDutyForm(TokenForm):
     """The form for choosing a wrongly entered duty to delete."""
 
     duty = forms.TypedChoiceField(label=_("分工"), coerce=UUID, widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, duties: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "duty", duties)
+        set_field_choices(self, "duty", duties)
 
 
-class PostForm(TokenForm):
+class PostResolutionForm(TokenForm):
     """The form for where and when a resolution was posted, with an optional photo."""
 
     where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
@@ -83,7 +83,7 @@ class PostForm(TokenForm):
     )
 
 
-class DoneForm(TokenForm):
+class DutyDoneForm(TokenForm):
     """The form for choosing a duty that belongs to no matter and reporting how it was done."""
 
     duty = forms.ChoiceField(label=_("分工"))
@@ -91,16 +91,16 @@ class DoneForm(TokenForm):
 
     def __init__(self, *args: Any, duties: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "duty", duties)
+        set_field_choices(self, "duty", duties)
 
 
-class ReportForm(TokenForm):
+class DutyReportForm(TokenForm):
     """The form for reporting how a duty was done, on that duty's own page."""
 
     text = forms.CharField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
 
 
-class RevokeForm(TokenForm):
+class RevokeResolutionForm(TokenForm):
     """The form for the public reason for revoking a resolution."""
 
     reason = forms.CharField(
@@ -108,11 +108,11 @@ class RevokeForm(TokenForm):
     )
 
 
-class PlainForm(TokenForm):
+class TokenOnlyForm(TokenForm):
     """A form with only a form token, for an action that needs just a button."""
 
 
-class AnswerForm(TokenForm):
+class OpinionAnswerForm(TokenForm):
     """The form for answering an opinion: adopted, partly adopted or refused, always with a reason."""
 
     answer = forms.ChoiceField(label=_("处理结果"), choices=Opinion.Answer.choices, widget=forms.RadioSelect)
@@ -131,17 +131,17 @@ class SeatsForm(TokenForm):
         super().__init__(*args, **kwargs)
         names = [(str(seat.uuid), f"{seat.name} · {seat.get_capacity_display()}") for seat in seats]
         for name in {"seat", "signed", "refused"} & self.fields.keys():
-            offer(self, name, names)
+            set_field_choices(self, name, names)
 
 
-class ObjectionForm(SeatsForm):
+class MinutesObjectionForm(SeatsForm):
     """The form for an attendee's objection to the minutes."""
 
     seat = forms.ChoiceField(label=_("提出人（不公开）"))
     text = forms.CharField(label=_("异议内容（公开）"), max_length=4000, widget=forms.Textarea(attrs={"rows": 3}))
 
 
-class ConfirmForm(SeatsForm):
+class ConfirmMinutesForm(SeatsForm):
     """The form for which attendees signed the minutes and which refused to."""
 
     version = forms.IntegerField(widget=forms.HiddenInput)
@@ -149,7 +149,7 @@ class ConfirmForm(SeatsForm):
     refused = forms.MultipleChoiceField(label=_("拒绝签字"), required=False, widget=forms.CheckboxSelectMultiple)
 
 
-class AnnotateForm(TokenForm):
+class AnnotateMinutesForm(TokenForm):
     """The form for a note appended to confirmed minutes."""
 
     text = forms.CharField(
@@ -160,7 +160,7 @@ class AnnotateForm(TokenForm):
     )
 
 
-class CarryForm(TokenForm):
+class FollowUpMeetingForm(TokenForm):
     """The form for the procedure and title of a follow-up meeting on the same matters."""
 
     procedure = forms.ChoiceField(label=_("会议类别"))
@@ -168,7 +168,7 @@ class CarryForm(TokenForm):
 
     def __init__(self, *args: Any, procedures: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "procedure", procedures)
+        set_field_choices(self, "procedure", procedures)
 
 
 class MinutesForm(forms.Form):

@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.deliberation.forms.after import Choices, offer
+from mulin.apps.deliberation.forms.after import Choices, set_field_choices
 from mulin.apps.deliberation.models import ResolutionObjection
 from mulin.core.fields import PhoneField, TokenForm
 
@@ -74,4 +74,4 @@ class ObjectionAnswerForm(TokenForm):
 
     def __init__(self, *args: Any, waiting: Choices, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        offer(self, "orders", waiting)
+        set_field_choices(self, "orders", waiting)

@@ -10,7 +10,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
-from mulin.apps.deliberation.forms.after import Choices, offer
+from mulin.apps.deliberation.forms.after import Choices, set_field_choices
 from mulin.core.fields import AreaField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.rules import ChannelCount, Procedure
@@ -56,12 +56,14 @@ class PaperVoteForm(TokenForm):
         self.fields["item"].initial = next(iter(motions), None)
         self.units = {str(unit.uuid): unit for unit in units}
         self.expected = [name for name, _label in roll if name not in signed_in]
-        offer(self, "item", [(str(order), text) for order, text in motions.items()])
-        offer(self, "people", [one for one in roll if self.is_bound or one[0] not in signed_in])
+        set_field_choices(self, "item", [(str(order), text) for order, text in motions.items()])
+        set_field_choices(self, "people", [one for one in roll if self.is_bound or one[0] not in signed_in])
         for name in ("mover", "seconder", "aside"):
-            offer(self, name, [("", str(_("无") if name == "aside" else CHOOSE[1])), *roll])
-        offer(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
-        offer(self, "owner", [*((name, unit.title) for name, unit in self.units.items()), ("", str(_("以后再定")))])
+            set_field_choices(self, name, [("", str(_("无") if name == "aside" else CHOOSE[1])), *roll])
+        set_field_choices(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
+        set_field_choices(
+            self, "owner", [*((name, unit.title) for name, unit in self.units.items()), ("", str(_("以后再定")))]
+        )
         self.fields["owner"].initial = next(iter(self.units), "")
         unasked = [
             *(() if procedure.by_area else ("area", "area_yes")),

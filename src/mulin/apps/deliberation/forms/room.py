@@ -19,8 +19,14 @@ from mulin.core.meetings.rules.procedure import CHANNELS
 SIGNS = {"+": Side.FOR, "-": Side.AGAINST, "?": Side.ASK}
 _SIGN = re.compile(r"\s*([+＋\-－?？])\s*$")
 _WIDE = str.maketrans("＋－？", "+-?")
-MOST_VOTES = 1_000_000
-NUMBERS = {"issued": _("发出"), "yes": _("赞成"), "no": _("反对"), "abstain": _("弃权"), "invalid": _("废票")}
+MAX_VOTES = 1_000_000
+COUNT_FIELD_LABELS = {
+    "issued": _("发出"),
+    "yes": _("赞成"),
+    "no": _("反对"),
+    "abstain": _("弃权"),
+    "invalid": _("废票"),
+}
 
 
 class ActForm(forms.Form):
@@ -31,20 +37,20 @@ class ActForm(forms.Form):
     item = WholeNumberField(required=False, min_value=0, max_value=999)
 
 
-class WhoForm(ActForm):
+class AttendeeForm(ActForm):
     """A form that names an attendee by number or name, or by `seat` if the page knows the seat."""
 
     who = forms.CharField(label=_("谁"), required=False, max_length=120)
     seat = forms.UUIDField(required=False)
 
 
-class ProxyForm(WhoForm):
+class ProxyForm(AttendeeForm):
     """The form that names an attendee and the absent person whom the attendee represents."""
 
     absent = forms.CharField(label=_("代哪一位"), max_length=120, error_messages={"required": _("请写代哪一位。")})
 
 
-class ComingForm(ActForm):
+class MeetingSignInForm(ActForm):
     """The form for signing in by name, initials, door or card; `pick` chooses among several matches."""
 
     who = forms.CharField(label=_("姓名、门牌或卡号"), required=False, max_length=300)
@@ -59,7 +65,7 @@ class ComingForm(ActForm):
         return data
 
 
-class UnitForm(ActForm):
+class UnitSignInForm(ActForm):
     """The form for signing in a unit's representative."""
 
     who = forms.CharField(label=_("姓名"), max_length=120, error_messages={"required": _("请写谁来了。")})
@@ -67,7 +73,7 @@ class UnitForm(ActForm):
     unit = forms.UUIDField(label=_("哪个单位"), error_messages={"required": _("请选替哪个单位来的。")})
 
 
-class SheetForm(ActForm):
+class SignInSheetForm(ActForm):
     """The form for typing in a paper sign-in sheet."""
 
     sheet = forms.CharField(
@@ -75,13 +81,13 @@ class SheetForm(ActForm):
     )
 
 
-class CardForm(ActForm):
+class CardPhotoForm(ActForm):
     """The form for signing in with a photo of a neighbour card."""
 
     photo = forms.FileField(label=_("拍邻里卡"), error_messages={"required": _("请先拍一张。")})
 
 
-class SayForm(WhoForm):
+class ContributionForm(AttendeeForm):
     """The form for an attendee's contribution; `how` stores it as a speech, opinion, remark or raised hand."""
 
     words = forms.CharField(label=_("说了什么"), required=False, max_length=20_000, strip=True)
@@ -106,7 +112,7 @@ class SpeechForm(ActForm):
     speech = forms.UUIDField()
 
 
-class MotionForm(WhoForm):
+class MotionForm(AttendeeForm):
     """The form for an act on a motion; without `motion`, the agenda item's pending motion is meant."""
 
     motion = forms.UUIDField(required=False)
@@ -124,14 +130,14 @@ class CountForm(ActForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         for channel in CHANNELS:
-            for name, label in NUMBERS.items():
+            for name, label in COUNT_FIELD_LABELS.items():
                 wrong = {
                     "invalid": _("票数请写数字。"),
                     "min_value": _("票数不能小于 0。"),
                     "max_value": _("票数太大了。"),
                 }
                 field = WholeNumberField(
-                    label=label, required=False, min_value=0, max_value=MOST_VOTES, error_messages=wrong
+                    label=label, required=False, min_value=0, max_value=MAX_VOTES, error_messages=wrong
                 )
                 self.fields[f"{channel}_{name}"] = field
 
@@ -152,7 +158,7 @@ class CountForm(ActForm):
                 issued=None if channel == "hand" else given(channel, "issued"),
             )
             for channel in CHANNELS
-            if any(data.get(f"{channel}_{name}") is not None for name in NUMBERS)
+            if any(data.get(f"{channel}_{name}") is not None for name in COUNT_FIELD_LABELS)
         ]
         # Floor areas are entered once for the whole vote, so the first count carries them.
         if data["counts"]:
@@ -160,7 +166,7 @@ class CountForm(ActForm):
         return data
 
 
-class CorrectionForm(CountForm):
+class CountCorrectionForm(CountForm):
     """The form for corrected vote figures and the reason; `based_on` counts earlier corrections at page load."""
 
     based_on = WholeNumberField(required=False, min_value=0)
@@ -176,22 +182,25 @@ class CorrectionForm(CountForm):
         return [
             (
                 str(StoredCount.Channel(code).label),
-                [self[f"{code}_{name}"] for name in (("yes", "no", "abstain") if code == "hand" else NUMBERS)],
+                [
+                    self[f"{code}_{name}"]
+                    for name in (("yes", "no", "abstain") if code == "hand" else COUNT_FIELD_LABELS)
+                ],
             )
             for code in self.channels
         ]
 
 
-class SlipsForm(ActForm):
+class OptionBallotsForm(ActForm):
     """The form for ballots on spending options, one per line."""
 
     text = forms.CharField(max_length=20_000, error_messages={"required": _("还没有写勾了哪几项。")})
 
 
-class SlipForm(SlipsForm):
+class BallotCorrectionForm(OptionBallotsForm):
     """The form for correcting one ballot on spending options."""
 
-    slip = WholeNumberField(min_value=1, max_value=MOST_VOTES, error_messages={"required": _("请写改第几张。")})
+    slip = WholeNumberField(min_value=1, max_value=MAX_VOTES, error_messages={"required": _("请写改第几张。")})
 
 
 class OptionsForm(ActForm):
@@ -199,11 +208,11 @@ class OptionsForm(ActForm):
 
     money = forms.CharField(max_length=40, error_messages={"required": _("请写一共有多少。")})
     text = forms.CharField(required=False, max_length=4000)
-    most = WholeNumberField(required=False, min_value=0, max_value=MOST_VOTES)
+    most = WholeNumberField(required=False, min_value=0, max_value=MAX_VOTES)
     anew = forms.BooleanField(required=False)
 
 
-class AppraiseForm(WhoForm):
+class AppraiseForm(AttendeeForm):
     """The form for an attendee's appraisal of a duty: heard, solved and satisfaction from 1 to 5."""
 
     duty = forms.UUIDField()
@@ -212,14 +221,14 @@ class AppraiseForm(WhoForm):
     satisfied = WholeNumberField(min_value=1, max_value=5, error_messages={"required": _("满意程度请选 1 到 5。")})
 
 
-class ResultForm(ActForm):
+class ItemResultForm(ActForm):
     """The form for an agenda item's result or postponement."""
 
     text = forms.CharField(label=_("怎么定的"), required=False, max_length=4000)
     postponed = forms.BooleanField(label=_("这次没定，留到下次"), required=False)
 
 
-class EndForm(ActForm):
+class CloseMeetingForm(ActForm):
     """The form for closing a meeting with a short summary."""
 
     summary = forms.CharField(label=_("简单说说定了什么"), required=False, max_length=20_000)

@@ -7,8 +7,8 @@ from typing import Literal
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.paper.frame import Frame, short, when
-from mulin.apps.deliberation.queries.meeting import Shown
+from mulin.apps.deliberation.paper.frame import MeetingLetterhead, format_meeting_time, truncate_for_poster
+from mulin.apps.deliberation.queries.meeting import MeetingPage
 from mulin.core.language import is_english_active
 from mulin.core.meetings.models import Capacity, Listed
 from mulin.core.meetings.rules import AgendaItemState, Procedure
@@ -18,7 +18,7 @@ from mulin.engines import typeset
 FIRST_PAGE, PAGE, SPARE = 17, 20, 4  # rows to sign on: on a page, and left for whoever is not on the list
 
 
-def who_may_come(procedure: Procedure | None) -> str:
+def describe_who_may_attend(procedure: Procedure | None) -> str:
     """Describe in everyday words who votes at a meeting and who may come to listen."""
     told = {
         "residents": _("住在这里的人都可以来，成年人都有一票"),
@@ -37,7 +37,7 @@ def who_may_come(procedure: Procedure | None) -> str:
     return told.get(procedure.eligible if procedure else "", _("住在这里的人都可以来，来听来说都行"))
 
 
-def how_to_speak(procedure: Procedure | None) -> str:
+def describe_speaking_rules(procedure: Procedure | None) -> str:
     """Describe a procedure's limits on speaking, and how to be heard without attending."""
     said = []
     if procedure and procedure.speeches_each and procedure.speech_seconds:
@@ -48,7 +48,7 @@ def how_to_speak(procedure: Procedure | None) -> str:
     return "".join([*said, _("来不了的打值班电话，我们替您带话。")])
 
 
-def _purpose(item: AgendaItemState) -> str:
+def _describe_item_purpose(item: AgendaItemState) -> str:
     told = {
         "inform": _("通报一下"),
         "hear": _("听一听大家的意见"),
@@ -58,28 +58,30 @@ def _purpose(item: AgendaItemState) -> str:
     return told.get(item.purpose, "")
 
 
-def notice(shown: Shown, frame: Frame, *, paper: Literal["A4", "A3"] = "A4") -> typeset.Poster:
+def build_meeting_notice(
+    shown: MeetingPage, frame: MeetingLetterhead, *, paper: Literal["A4", "A3"] = "A4"
+) -> typeset.Poster:
     """Build the poster that announces a meeting."""
     meeting, procedure = shown.meeting, shown.state.procedure
-    facts = [(_("谁可以来"), who_may_come(procedure))]
+    facts = [(_("谁可以来"), describe_who_may_attend(procedure))]
     if shown.state.part:
         facts.insert(0, (_("哪里的会"), shown.state.part_name))
     if shown.state.urgent:
         facts.append((_("临时通知"), shown.state.urgent))
     asked = [one.name for one in shown.powers if one.asked]
     if asked:
-        facts.append((_("请到场"), short("\n".join(asked), 2000)))
+        facts.append((_("请到场"), truncate_for_poster("\n".join(asked), 2000)))
     if shown.delegates and shown.delegates.names:
-        facts.append((_("代表名单"), short(_("、").join(shown.delegates.names), 2000)))
+        facts.append((_("代表名单"), truncate_for_poster(_("、").join(shown.delegates.names), 2000)))
     blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
     blocks += [
-        typeset.Facts([(_("时间"), when(meeting.starts_at)), (_("地点"), meeting.room)], large=True),
+        typeset.Facts([(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)], large=True),
         typeset.Facts(facts),
     ]
     if shown.topics:
-        points = [typeset.Point(topic.item.title, _purpose(topic.item)) for topic in shown.topics]
+        points = [typeset.Point(topic.item.title, _describe_item_purpose(topic.item)) for topic in shown.topics]
         blocks += [typeset.Heading(_("议什么")), typeset.Points(points)]
-    blocks += [typeset.Heading(_("怎么说话")), typeset.Paragraph(how_to_speak(procedure))]
+    blocks += [typeset.Heading(_("怎么说话")), typeset.Paragraph(describe_speaking_rules(procedure))]
     return typeset.Poster(
         community=frame.community,
         kind=str(meeting.get_kind_display()),
@@ -97,25 +99,30 @@ def notice(shown: Shown, frame: Frame, *, paper: Literal["A4", "A3"] = "A4") -> 
     )
 
 
-def _material(shown: Shown) -> Iterator[typeset.Block]:
+def _build_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block]:
     for topic in shown.topics:
         if topic.item.material or topic.item.files:
             yield typeset.Heading(_("材料：%(title)s") % {"title": topic.item.title})
             yield typeset.Paragraph(topic.item.material or _("见附上的文件；网上也能看，扫右上角的码。"))
 
 
-def agenda(shown: Shown, frame: Frame) -> typeset.Record:
+def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Record:
     """Build the printed agenda with its reading material, for the people who vote."""
     meeting, state = shown.meeting, shown.state
-    facts = [(_("时间"), when(meeting.starts_at)), (_("地点"), meeting.room)]
+    facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
     if state.procedure is not None:
-        facts.append((_("按什么规矩"), rules_in_words(state.procedure)))
-    points = [typeset.Point(topic.item.title, _purpose(topic.item)) for topic in shown.topics]
+        facts.append((_("按什么规矩"), describe_voting_rules(state.procedure)))
+    points = [typeset.Point(topic.item.title, _describe_item_purpose(topic.item)) for topic in shown.topics]
     return typeset.Record(
         community=frame.community,
         title=_("%(title)s：议程和材料") % {"title": meeting.title},
         number=meeting.thread.number,
-        blocks=[typeset.Facts(facts), typeset.Heading(_("议程")), typeset.Points(points), *_material(shown)],
+        blocks=[
+            typeset.Facts(facts),
+            typeset.Heading(_("议程")),
+            typeset.Points(points),
+            *_build_material_blocks(shown),
+        ],
         phone=frame.phone,
         day=frame.day,
         link=frame.link,
@@ -124,7 +131,7 @@ def agenda(shown: Shown, frame: Frame) -> typeset.Record:
     )
 
 
-def rules_in_words(procedure: Procedure) -> str:
+def describe_voting_rules(procedure: Procedure) -> str:
     """Describe a procedure's quorum and required majority in words."""
     said = [procedure.title_en if is_english_active() else procedure.title]
     if procedure.quorum:
@@ -142,7 +149,7 @@ def rules_in_words(procedure: Procedure) -> str:
     return _("；").join(said)
 
 
-def sign_in(shown: Shown, frame: Frame, roll: Sequence[Listed]) -> typeset.ListSheet:
+def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequence[Listed]) -> typeset.ListSheet:
     """Build the sign-in sheet, with the names of those entitled to attend and blank rows for others."""
     meeting = shown.meeting
     labels = dict(Capacity.choices)
@@ -159,8 +166,8 @@ def sign_in(shown: Shown, frame: Frame, roll: Sequence[Listed]) -> typeset.ListS
             typeset.Column(_("签名"), 4),
         ],
         rows=rows,
-        intro=[f"{when(meeting.starts_at)}　{meeting.room}", _("中途离开的，请在签名旁写上几点走的。")],
-        blank_rows=_to_the_end(len(rows) + SPARE) - len(rows),
+        intro=[f"{format_meeting_time(meeting.starts_at)}　{meeting.room}", _("中途离开的，请在签名旁写上几点走的。")],
+        blank_rows=_round_up_to_full_pages(len(rows) + SPARE) - len(rows),
         row_mm=12,
         link=frame.link,
         scan=meeting.thread.number,
@@ -168,6 +175,6 @@ def sign_in(shown: Shown, frame: Frame, roll: Sequence[Listed]) -> typeset.ListS
     )
 
 
-def _to_the_end(rows: int) -> int:
+def _round_up_to_full_pages(rows: int) -> int:
     """Round a number of rows up so that the last page is full."""
     return FIRST_PAGE + PAGE * -(-max(rows - FIRST_PAGE, 0) // PAGE)

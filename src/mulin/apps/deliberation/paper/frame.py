@@ -15,7 +15,7 @@ from mulin.core.records.days import ZONE
 
 
 @dataclass(frozen=True)
-class Frame:
+class MeetingLetterhead:
     """The header and footer data of a meeting's printouts: community, phone, link, date and register day code."""
 
     community: str
@@ -25,21 +25,23 @@ class Frame:
     day_code: str = ""
 
 
-def frame(meeting: Meeting, *, link: str, day: date, day_code: str = "") -> Frame:
+def build_meeting_letterhead(meeting: Meeting, *, link: str, day: date, day_code: str = "") -> MeetingLetterhead:
     """Build the header and footer data for a meeting's printouts."""
-    return Frame(meeting.place.title, choose_duty_phone(meeting.place, find_subdistrict()), link, day, day_code)
+    return MeetingLetterhead(
+        meeting.place.title, choose_duty_phone(meeting.place, find_subdistrict()), link, day, day_code
+    )
 
 
-LONGEST_ON_THE_WALL = 600
+MAX_POSTER_TEXT = 600
 
 
-def short(text: str, most: int = LONGEST_ON_THE_WALL) -> str:
+def truncate_for_poster(text: str, most: int = MAX_POSTER_TEXT) -> str:
     """Truncate a text to fit a poster, ending with a pointer to the full text online."""
     more = _("……（全文扫码看）")
     return text if len(text) <= most else text[: most - len(more)] + more
 
 
-def when(at: datetime | None, until: datetime | None = None) -> str:
+def format_meeting_time(at: datetime | None, until: datetime | None = None) -> str:
     """Format a meeting's date and time, as in 2026年11月28日 星期六 19:00 至 20:40."""
     if at is None:
         return ""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.paper.frame import Frame
-from mulin.apps.deliberation.rules.minutes import read
+from mulin.apps.deliberation.paper.frame import MeetingLetterhead
+from mulin.apps.deliberation.rules.minutes import parse_minutes
 from mulin.core.language import format_short_date, is_english_active
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
@@ -15,9 +15,11 @@ from mulin.engines import typeset
 LONGEST_TITLE, LONGEST_FACT = 120, 2000  # what is longer was written as a paragraph, and is printed as one
 
 
-def minutes(meeting: Meeting, state: rules.MeetingState, text: str, frame: Frame) -> typeset.Record:
+def build_minutes_printout(
+    meeting: Meeting, state: rules.MeetingState, text: str, frame: MeetingLetterhead
+) -> typeset.Record:
     """Build the printout of one version of a meeting's minutes."""
-    found = read(text)
+    found = parse_minutes(text)
     blocks: list[typeset.Block] = []
     title = found.title if len(found.title) <= LONGEST_TITLE else ""
     if found.title and not title:
@@ -41,7 +43,7 @@ def minutes(meeting: Meeting, state: rules.MeetingState, text: str, frame: Frame
         community=frame.community,
         title=title or meeting.title,
         number=meeting.thread.number,
-        standing=standing(state),
+        standing=describe_minutes_status(state),
         blocks=blocks,
         phone=frame.phone,
         day=frame.day,
@@ -52,7 +54,7 @@ def minutes(meeting: Meeting, state: rules.MeetingState, text: str, frame: Frame
     )
 
 
-def standing(state: rules.MeetingState) -> str:
+def describe_minutes_status(state: rules.MeetingState) -> str:
     """Describe which version of the minutes is posted, or how many attendees signed the confirmed one."""
     if state.confirmed_at and state.minutes:
         facts = {

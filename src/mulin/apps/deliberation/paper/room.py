@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.paper.frame import Frame
-from mulin.apps.deliberation.queries.meeting import Shown
-from mulin.apps.deliberation.queries.ticking import Ticked
+from mulin.apps.deliberation.paper.frame import MeetingLetterhead
+from mulin.apps.deliberation.queries.meeting import MeetingPage
+from mulin.apps.deliberation.queries.ticking import OptionBallotSummary
 from mulin.core import costs
 from mulin.core.language import is_english_active
 from mulin.core.meetings.rules.wording import format_speaking_time
@@ -14,7 +14,9 @@ from mulin.engines import typeset
 from mulin.engines.typeset.ballot import LONGEST_MOTION
 
 
-def slips(shown: Shown, frame: Frame, *, count: int) -> list[typeset.SmallForm]:
+def build_speaking_request_forms(
+    shown: MeetingPage, frame: MeetingLetterhead, *, count: int
+) -> list[typeset.SmallForm]:
     """Build numbered paper forms on which attendees ask for the floor."""
     meeting, procedure = shown.meeting, shown.state.procedure
     fields: list[typeset.Blank | typeset.Choice] = [
@@ -41,7 +43,9 @@ def slips(shown: Shown, frame: Frame, *, count: int) -> list[typeset.SmallForm]:
     ]
 
 
-def ballots(shown: Shown, frame: Frame, motion: str, *, count: int) -> list[typeset.Ballot]:
+def build_motion_ballots(
+    shown: MeetingPage, frame: MeetingLetterhead, motion: str, *, count: int
+) -> list[typeset.Ballot]:
     """Build identical ballots for a motion; a long motion is truncated and refers to the posted text."""
     meeting = shown.meeting
     text = motion if len(motion) <= LONGEST_MOTION else motion[: LONGEST_MOTION - 16] + _("……（全文见墙上）")
@@ -61,7 +65,7 @@ def ballots(shown: Shown, frame: Frame, motion: str, *, count: int) -> list[type
     return [ballot] * count
 
 
-def tally(shown: Shown, frame: Frame, motion: str) -> typeset.Record:
+def build_tally_sheet(shown: MeetingPage, frame: MeetingLetterhead, motion: str) -> typeset.Record:
     """Build the sheet on which a motion's votes are counted with tally marks."""
     rows = [[name, "", ""] for name in (_("赞成"), _("反对"), _("弃权"), _("无效"))]
     areas = [(_("参与表决的面积（平方米）"), ""), (_("赞成的面积（平方米）"), "")] if shown.state.area else []
@@ -86,7 +90,9 @@ def tally(shown: Shown, frame: Frame, motion: str) -> typeset.Record:
     )
 
 
-def options(shown: Shown, frame: Frame, ticked: Ticked, *, count: int) -> list[typeset.LargePrint]:
+def build_option_ballots(
+    shown: MeetingPage, frame: MeetingLetterhead, ticked: OptionBallotSummary, *, count: int
+) -> list[typeset.LargePrint]:
     """Build anonymous, unnumbered ballots on which members tick an item's spending options."""
     state = ticked.state
     rule = _("一共 %(money)s。想办的，在框里打勾；勾多的先办，钱不够的跳过。不写名字。") % {

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from mulin.apps.deliberation.models import Motion
-from mulin.apps.deliberation.paper.minutes import standing
-from mulin.apps.deliberation.queries.meeting import Record, record
-from mulin.apps.deliberation.queries.minutes import draft
-from mulin.apps.deliberation.queries.room import Moved
+from mulin.apps.deliberation.paper.minutes import describe_minutes_status
+from mulin.apps.deliberation.queries.meeting import MeetingRecord, load_meeting_record
+from mulin.apps.deliberation.queries.minutes import draft_minutes
+from mulin.apps.deliberation.queries.room import MotionRow
 from mulin.apps.deliberation.rules import counting
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Meeting, Minutes
@@ -18,10 +18,10 @@ from mulin.core.records.days import to_local_date
 
 
 @dataclass(frozen=True)
-class After:
+class MeetingFollowUp:
     """A meeting's minutes, opinions and passed motions, as its organisers need them afterwards."""
 
-    read: Record
+    read: MeetingRecord
     minutes: Minutes | None
     passed: Sequence[Motion]
     today: date
@@ -64,13 +64,20 @@ class After:
     @property
     def standing(self) -> str:
         """Describe the posted version of the minutes, or how many attendees signed them."""
-        return standing(self.state)
+        return describe_minutes_status(self.state)
 
     @property
-    def counted(self) -> list[Moved]:
+    def counted(self) -> list[MotionRow]:
         """Return the motions that were voted on, with their figures and any doubt about the vote's validity."""
         return [
-            Moved(name, one, "", "", counting.account(self.state, one), counting.questioned(self.state, one))
+            MotionRow(
+                name,
+                one,
+                "",
+                "",
+                counting.describe_motion_result(self.state, one),
+                counting.find_vote_invalidity(self.state, one),
+            )
             for name, one in self.read.said.motions.items()
             if one.vote
         ]
@@ -82,14 +89,14 @@ class After:
 
     def text(self) -> str:
         """Return the text of the posted minutes, or else a draft composed from the meeting's record."""
-        return self.minutes.text if self.minutes else draft(self.read, now=self.now)
+        return self.minutes.text if self.minutes else draft_minutes(self.read, now=self.now)
 
 
-def after(meeting: Meeting, *, now: datetime) -> After:
+def load_meeting_follow_up(meeting: Meeting, *, now: datetime) -> MeetingFollowUp:
     """Load a meeting's record with its latest minutes and its passed motions."""
-    read = record(meeting)
+    read = load_meeting_record(meeting)
     passed = Motion.objects.filter(meeting=meeting, state=Motion.State.PASSED, amends=None)
-    return After(
+    return MeetingFollowUp(
         read=read,
         minutes=meeting.minutes.order_by("-version").first() if read.held.minutes else None,
         passed=list(passed.select_related("resolution__thread").order_by("order", "pk")) if read.said.motions else [],

@@ -14,7 +14,7 @@ from mulin.core.calendar_feed import FeedEvent
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
 
-LISTED = (
+LIST_COLUMNS = (
     "title",
     "kind",
     "state",
@@ -27,20 +27,20 @@ LISTED = (
 )
 
 
-def _called(viewer: Viewer, within: str) -> QuerySet[Meeting]:
+def _list_scheduled_meetings(viewer: Viewer, within: str) -> QuerySet[Meeting]:
     """Return the visible meetings that have a start time, leaving out those only requested so far."""
     rows = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
     return rows.filter(starts_at__isnull=False).select_related("thread", "place").order_by("starts_at", "pk")
 
 
-def between(viewer: Viewer, first: datetime, last: datetime, *, within: str = "") -> QuerySet[Meeting]:
+def list_meetings_between(viewer: Viewer, first: datetime, last: datetime, *, within: str = "") -> QuerySet[Meeting]:
     """Return the meetings that start from `first` up to `last`, with only the columns that a list shows."""
-    return _called(viewer, within).filter(starts_at__gte=first, starts_at__lt=last).only(*LISTED)
+    return _list_scheduled_meetings(viewer, within).filter(starts_at__gte=first, starts_at__lt=last).only(*LIST_COLUMNS)
 
 
 def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for every meeting from `since` on, the same for every subscriber."""
-    rows = _called(ANONYMOUS, within).filter(starts_at__gte=since)
+    rows = _list_scheduled_meetings(ANONYMOUS, within).filter(starts_at__gte=since)
     return [build_feed_event(row) for row in rows.prefetch_related("agenda")]
 
 

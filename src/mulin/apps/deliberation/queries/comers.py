@@ -22,7 +22,7 @@ from mulin.core.records.days import to_local_date
 
 
 @dataclass(frozen=True)
-class Comer:
+class SignInMatch:
     """A person who can be signed in: from the meeting's list, an office holder, or a local resident."""
 
     name: str
@@ -41,21 +41,23 @@ class Comer:
         return f"person:{self.person.uuid}" if self.person else ""
 
 
-def comers(typed: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = "") -> list[Comer]:
+def find_people_to_sign_in(
+    typed: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
+) -> list[SignInMatch]:
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
     card = find_scanned_or_typed_card(typed)
     if card is not None:
         line = meetings.list_visible_roll(meeting, viewer).filter(person=card.person).first()
         name, listed = (line.name, line.uuid) if line else (card.person.name, None)
-        return [Comer(name, "", card.person, listed=listed)]
+        return [SignInMatch(name, "", card.person, listed=listed)]
     person = (
         find_resident_by_typed_name(f"{typed} {door}", meeting, viewer) if door else None
     )  # refuses a door that is not hers
     people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
-    holders = _in_office(typed, meeting, to_local_date(now))
-    found = [*_entitled(typed, meeting, viewer, people, holders), *holders]
+    holders = _find_office_holders(typed, meeting, to_local_date(now))
+    found = [*_find_listed_matches(typed, meeting, viewer, people, holders), *holders]
     known = {comer.person.pk for comer in found if comer.person}
-    found += [Comer(one.name, one.place.title, one) for one in people if one.pk not in known]
+    found += [SignInMatch(one.name, one.place.title, one) for one in people if one.pk not in known]
     if person:
         return [one for one in found if one.person == person][:1]
     if door:
@@ -69,28 +71,35 @@ def comers(typed: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door:
     return (exact or found)[: MOST + 1]
 
 
-def whereabouts(line: Listed) -> str:
+def describe_listed_residence(line: Listed) -> str:
     """Return a listed person's address, or a note of having moved away, to tell namesakes apart."""
     if line.person is None:
         return ""
     return _("登记上已经不在这里住了") if line.person.left_on else str(line.person.place.title)
 
 
-def _entitled(typed: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[Comer]) -> list[Comer]:
+def _find_listed_matches(
+    typed: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
+) -> list[SignInMatch]:
     """Return matches from the meeting's list, leaving out people who are already offered as office holders."""
     by_office = {"capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR), "name__in": [one.name for one in holders]}
     rows: list[Listed] = list(meetings.list_visible_roll(meeting, viewer).exclude(**by_office))
     return [
-        Comer(row.name, f"{row.get_capacity_display()} {whereabouts(row)}".strip(), row.person, listed=row.uuid)
+        SignInMatch(
+            row.name,
+            f"{row.get_capacity_display()} {describe_listed_residence(row)}".strip(),
+            row.person,
+            listed=row.uuid,
+        )
         for row in rows
         if name_matches_typed_text(row.name, typed) or row.person in people
     ]
 
 
-def _in_office(typed: str, meeting: Meeting, day: date) -> list[Comer]:
+def _find_office_holders(typed: str, meeting: Meeting, day: date) -> list[SignInMatch]:
     rows = list_local_offices(meeting.place_path, day).select_related("group", "person")
     return [
-        Comer(row.holder_name, f"{row.group.title} {_(row.title)}", row.person, office=row)
+        SignInMatch(row.holder_name, f"{row.group.title} {_(row.title)}", row.person, office=row)
         for row in rows
         if name_matches_typed_text(row.holder_name, typed)
     ]

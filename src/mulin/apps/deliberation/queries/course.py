@@ -13,19 +13,19 @@ from mulin.core.meetings.queries import list_related_meetings
 from mulin.core.records.models import Thread
 
 
-def heard(numbers: Collection[str]) -> Q:
+def build_remark_meetings_filter(numbers: Collection[str]) -> Q:
     """Return a filter for the meetings at which a remark became one of these matters."""
     voices = Thread.objects.filter(Q(number__in=numbers) | Q(continues_in__in=numbers)).values("number")
     return Q(pk__in=Remark.objects.filter(number__in=voices).values("meeting"))
 
 
-def posted_until(numbers: Collection[str]) -> Subquery:
+def build_posting_end_subquery(numbers: Collection[str]) -> Subquery:
     """Return a subquery for the earliest end of posting among a meeting's resolutions on these matters."""
     rows = Resolution.objects.filter(meeting=OuterRef("pk"), state=Resolution.State.POSTED, matters__number__in=numbers)
     return Subquery(rows.order_by("posted_until").values("posted_until")[:1])
 
 
-def process(meeting: Meeting, numbers: Collection[str], viewer: Viewer) -> list[Meeting]:
+def list_linked_meetings(meeting: Meeting, numbers: Collection[str], viewer: Viewer) -> list[Meeting]:
     """Return all meetings in a meeting's series or on its matters; empty if the meeting stands alone."""
     steps = SeriesStep.objects.filter(series__steps__meeting=meeting).values("meeting")
     onward = Thread.objects.filter(number__in=numbers).exclude(continues_in="").values("continues_in")

@@ -18,8 +18,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.deliberation.models import Appraisal, Duty, Opinion, Resolution, ResolvedMatter, Side, Speech
-from mulin.apps.deliberation.queries.course import process
-from mulin.apps.deliberation.queries.ticking import Ticked, ticked
+from mulin.apps.deliberation.queries.course import list_linked_meetings
+from mulin.apps.deliberation.queries.ticking import OptionBallotSummary, find_option_ballots
 from mulin.apps.deliberation.rules import counting, room, state
 from mulin.apps.deliberation.rules.state import Room
 from mulin.core import gate, language
@@ -32,11 +32,11 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.records.writing import EntryData, load_thread_entries
 
-STANDING_FOR_OTHERS = frozenset({"representatives", "delegates", "members"})
+REPRESENTATIVE_ELECTORATES = frozenset({"representatives", "delegates", "members"})
 
 
 @dataclass(frozen=True)
-class Vote:
+class CountedMotion:
     """A motion that was voted on: its text, its figures, and the result as a sentence."""
 
     text: str
@@ -57,7 +57,7 @@ class Vote:
 
 
 @dataclass(frozen=True)
-class Answered:
+class AnsweredOpinion:
     """An opinion from a hearing with its answer and reason, both empty until it is answered."""
 
     side: str
@@ -68,7 +68,7 @@ class Answered:
 
 
 @dataclass(frozen=True)
-class Owed:
+class DutyProgress:
     """A duty with its progress and the counts of its appraisals."""
 
     duty: Duty
@@ -79,20 +79,20 @@ class Owed:
 
 
 @dataclass(frozen=True)
-class Topic:
+class AgendaItemSummary:
     """An agenda item with its speeches, votes, opinions and duties; `resolutions` are those that have duties."""
 
     order: int
     item: rules.AgendaItemState
     thread: Thread | None
     sides: list[tuple[str, list[str]]]
-    votes: list[Vote]
-    opinions: list[Answered]
+    votes: list[CountedMotion]
+    opinions: list[AnsweredOpinion]
     resolutions: list[Resolution]
-    owed: list[Owed]
-    appraised: list[Owed]
+    owed: list[DutyProgress]
+    appraised: list[DutyProgress]
     files: list[Attachment]
-    ticked: Ticked | None = None
+    ticked: OptionBallotSummary | None = None
 
     @property
     def became(self) -> str:
@@ -102,7 +102,7 @@ class Topic:
 
 
 @dataclass(frozen=True)
-class Power:
+class OfficialAttendee:
     """An office holder or unit at a meeting: whether invited, whether present, and the reply to the invitation."""
 
     name: str
@@ -122,14 +122,14 @@ class Delegates:
 
 
 @dataclass(frozen=True)
-class Shown:
+class MeetingPage:
     """The contents of a meeting's public page."""
 
     meeting: Meeting
     state: rules.MeetingState
-    topics: list[Topic]
+    topics: list[AgendaItemSummary]
     present: list[tuple[str, int]]
-    powers: list[Power]
+    powers: list[OfficialAttendee]
     delegates: Delegates | None
     process: list[Meeting]
     notices: list[tuple[rules.PostedNotice, Attachment | None]]
@@ -151,7 +151,7 @@ class Shown:
 
 
 @dataclass(frozen=True)
-class Record:
+class MeetingRecord:
     """A meeting's entries, read once, with the meeting state and room state computed from them."""
 
     meeting: Meeting
@@ -165,14 +165,14 @@ class Record:
         return list(self.meeting.attendance.select_related("office__group", "unit").order_by("pk"))
 
 
-def record(meeting: Meeting, lines: list[EntryData] | None = None) -> Record:
+def load_meeting_record(meeting: Meeting, lines: list[EntryData] | None = None) -> MeetingRecord:
     """Load a meeting's entries and compute its state; pass `lines` if the entries are already loaded."""
     lines = lines or load_thread_entries(meeting.thread)
-    held, said = room.fold(lines)
-    return Record(meeting, lines, held, said)
+    held, said = room.compute_meeting_and_room(lines)
+    return MeetingRecord(meeting, lines, held, said)
 
 
-def _texts(read: Record, viewer: Viewer) -> dict[str, str]:
+def _load_visible_texts(read: MeetingRecord, viewer: Viewer) -> dict[str, str]:
     """Return the unerased texts of a meeting that the viewer may read, by uuid.
 
     These are speeches, opinions, and the invitees' replies, which are public.
@@ -188,7 +188,7 @@ def _texts(read: Record, viewer: Viewer) -> dict[str, str]:
     return {str(uuid): text for uuid, text in rows.values_list("uuid", "text")}
 
 
-def _sides(said: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
+def _group_speeches_by_side(said: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
     titles = {Side.FOR: _("赞成的说"), Side.AGAINST: _("反对的说"), Side.ASK: _("还有人问")}
     spoken = sorted(
         (one for one in said.speeches.values() if one.item == order and one.gist in texts and one.spoke_at),
@@ -198,26 +198,28 @@ def _sides(said: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, 
     return [(title, words) for title, words in found if words]
 
 
-def _account(meeting: rules.MeetingState, motion: state.Motion) -> str:
-    doubt = counting.questioned(meeting, motion)
-    return counting.account(meeting, motion) + (_("这次表决要重来：%(why)s") % {"why": doubt} if doubt else "")
+def _describe_vote_with_doubt(meeting: rules.MeetingState, motion: state.Motion) -> str:
+    doubt = counting.find_vote_invalidity(meeting, motion)
+    return counting.describe_motion_result(meeting, motion) + (
+        _("这次表决要重来：%(why)s") % {"why": doubt} if doubt else ""
+    )
 
 
-def _votes(meeting: rules.MeetingState, said: Room, order: int) -> list[Vote]:
+def _list_item_votes(meeting: rules.MeetingState, said: Room, order: int) -> list[CountedMotion]:
     """Return an item's counted motions in order of voting, so an amendment precedes its main motion."""
     passed = {one.amends for one in said.motions.values() if one.amends and one.state == "passed"}
     found = [
-        Vote(one.text, one.vote, _account(meeting, one), bool(one.amends), name in passed)
+        CountedMotion(one.text, one.vote, _describe_vote_with_doubt(meeting, one), bool(one.amends), name in passed)
         for name, one in said.motions.items()
         if one.item == order and one.vote
     ]
     return sorted(found, key=lambda vote: vote.counted.at)
 
 
-def _opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[Answered]:
+def _list_item_opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[AnsweredOpinion]:
     sides, answers = dict(Side.choices), dict(Opinion.Answer.choices)
     return [
-        Answered(
+        AnsweredOpinion(
             str(sides[one.side]), texts.get(one.text, ""), one.answer, str(answers.get(one.answer, "")), one.reason
         )
         for one in sorted(said.opinions.values(), key=lambda one: one.at)
@@ -225,12 +227,12 @@ def _opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[Answered
     ]
 
 
-def owed(duties: Iterable[Duty], today: date) -> list[Owed]:
-    """Return the progress of each duty; `duties` must come from `with_judgements`."""
-    return [_owed(duty, today) for duty in duties]
+def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress]:
+    """Return the progress of each duty; `duties` must come from `list_duties_with_appraisals`."""
+    return [_compute_duty_progress(duty, today) for duty in duties]
 
 
-def _owed(duty: Duty, today: date) -> Owed:
+def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
     stands = duty.resolution.state
     matter, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
     if stands == Resolution.State.REVOKED:
@@ -250,10 +252,10 @@ def _owed(duty: Duty, today: date) -> Owed:
         standing, label = "late", _("晚了")
     else:
         standing, label = "now", _("正在办")
-    return Owed(duty, standing, label, judged, solved)
+    return DutyProgress(duty, standing, label, judged, solved)
 
 
-def with_judgements(condition: Q) -> list[Duty]:
+def list_duties_with_appraisals(condition: Q) -> list[Duty]:
     """Return duties annotated with their matter's state and the counts of all appraisals and "solved" ones."""
     said = Appraisal.objects.filter(duty=OuterRef("uuid")).order_by().values("duty")
     matter = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"))
@@ -265,7 +267,7 @@ def with_judgements(condition: Q) -> list[Duty]:
     return list(rows.select_related("resolution__thread", "resolution__motion", "owner").order_by("due_on", "pk"))
 
 
-def _files(meeting: Meeting, held: rules.MeetingState) -> dict[str, Attachment]:
+def _load_public_attachments(meeting: Meeting, held: rules.MeetingState) -> dict[str, Attachment]:
     """Return a meeting's reading material and the photos of its posted notices, by SHA-256."""
     wanted = {one.photo for one in held.notices if one.photo}
     wanted.update(sha256 for item in held.items.values() for sha256 in item.files)
@@ -275,16 +277,16 @@ def _files(meeting: Meeting, held: rules.MeetingState) -> dict[str, Attachment]:
     return {row.sha256: row for row in rows}
 
 
-def _present(held: rules.MeetingState) -> list[tuple[str, int]]:
+def _count_attendees_by_capacity(held: rules.MeetingState) -> list[tuple[str, int]]:
     found = Counter(seat.capacity for seat in held.sitting_seats.values())
     return [(str(label), found[code]) for code, label in Capacity.choices if found[code]]
 
 
-def _powers(held: rules.MeetingState, texts: Mapping[str, str]) -> list[Power]:
+def _list_official_attendees(held: rules.MeetingState, texts: Mapping[str, str]) -> list[OfficialAttendee]:
     """Return the invited offices and units, followed by those that attended uninvited."""
     guests = list(held.invited.values())
     seats = [seat for seat in held.sitting_seats.values() if seat.office or seat.unit]
-    names, unit_of = _names([*guests, *seats])
+    names, unit_of = _load_office_and_unit_names([*guests, *seats])
     found, known = [], set()
     for guest in guests:
         there = {
@@ -296,12 +298,19 @@ def _powers(held: rules.MeetingState, texts: Mapping[str, str]) -> list[Power]:
         known |= there
         answer = str(Answer(guest.answer).label) if guest.answer else ""
         name = names.get(guest.office or guest.unit, "")
-        found.append(Power(name, asked=True, came=bool(there), answer=answer, words=texts.get(guest.words, "")))
+        found.append(
+            OfficialAttendee(name, asked=True, came=bool(there), answer=answer, words=texts.get(guest.words, ""))
+        )
     uninvited = [seat for number, seat in enumerate(seats) if number not in known]
-    return [*found, *(Power(names.get(seat.office or seat.unit, ""), asked=False, came=True) for seat in uninvited)]
+    return [
+        *found,
+        *(OfficialAttendee(names.get(seat.office or seat.unit, ""), asked=False, came=True) for seat in uninvited),
+    ]
 
 
-def _names(those: Collection[rules.InvitationState | rules.Seat]) -> tuple[dict[str, str], dict[str, str]]:
+def _load_office_and_unit_names(
+    those: Collection[rules.InvitationState | rules.Seat],
+) -> tuple[dict[str, str], dict[str, str]]:
     """Return the names of these offices and units by uuid, and each office's unit, in one query."""
     offices, units = {one.office for one in those if one.office}, {one.unit for one in those if one.unit}
     if not offices and not units:
@@ -316,9 +325,9 @@ def _names(those: Collection[rules.InvitationState | rules.Seat]) -> tuple[dict[
     return names, unit_of
 
 
-def _delegates(meeting: Meeting, held: rules.MeetingState, *, alone: bool) -> Delegates | None:
+def _summarize_delegates(meeting: Meeting, held: rules.MeetingState, *, alone: bool) -> Delegates | None:
     """Summarise a meeting's representatives, if any: always for a hearing, otherwise only with `alone` (print)."""
-    if held.procedure is None or held.procedure.eligible not in STANDING_FOR_OTHERS or not held.roll:
+    if held.procedure is None or held.procedure.eligible not in REPRESENTATIVE_ELECTORATES or not held.roll:
         return None
     if not alone and not held.procedure.answer_opinions:
         return None
@@ -328,48 +337,60 @@ def _delegates(meeting: Meeting, held: rules.MeetingState, *, alone: bool) -> De
     return Delegates(len(lines), sum(line.affected for line in lines), list(names))
 
 
-def shown(read: Record, viewer: Viewer, *, now: datetime, alone: bool = False) -> Shown:
+def build_meeting_page(read: MeetingRecord, viewer: Viewer, *, now: datetime, alone: bool = False) -> MeetingPage:
     """Build a meeting's public page in a fixed number of queries; `alone` omits linked records, as on paper."""
     meeting, held, said = read.meeting, read.held, read.said
     today = to_local_date(now)
-    texts = _texts(read, viewer)
+    texts = _load_visible_texts(read, viewer)
     judged = {one.duty for one in said.appraisals.values()}
-    duties = with_judgements(Q(resolution__meeting=meeting) | Q(uuid__in=judged)) if said.motions or judged else []
+    duties = (
+        list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=judged))
+        if said.motions or judged
+        else []
+    )
     numbers = {item.about for item in held.items.values()} | {duty.number for duty in duties}
-    faces, files = ({}, {}) if alone else (get_visible_threads_by_number(numbers, viewer), _files(meeting, held))
+    faces, files = (
+        ({}, {}) if alone else (get_visible_threads_by_number(numbers, viewer), _load_public_attachments(meeting, held))
+    )
     topics = []
     for order, item in sorted(held.items.items()):
-        here = [duty for duty in duties if duty.resolution.meeting_id == meeting.pk and _order(duty) == order]
+        here = [
+            duty for duty in duties if duty.resolution.meeting_id == meeting.pk and _get_duty_item_number(duty) == order
+        ]
         topics.append(
-            Topic(
+            AgendaItemSummary(
                 order=order,
                 item=item,
                 thread=faces.get(item.about),
-                sides=_sides(said, order, texts),
-                votes=_votes(held, said, order),
-                opinions=_opinions(said, order, texts),
+                sides=_group_speeches_by_side(said, order, texts),
+                votes=_list_item_votes(held, said, order),
+                opinions=_list_item_opinions(said, order, texts),
                 resolutions=list({duty.resolution_id: duty.resolution for duty in here}.values()),
-                owed=owed(here, today),
-                appraised=owed((duty for duty in duties if _judged_on(said, order, duty)), today),
+                owed=list_duty_progress(here, today),
+                appraised=list_duty_progress(
+                    (duty for duty in duties if _is_appraised_under_item(said, order, duty)), today
+                ),
                 files=[files[sha256] for sha256 in item.files if sha256 in files],
-                ticked=ticked(said, order, item.title),
+                ticked=find_option_ballots(said, order, item.title),
             )
         )
-    return Shown(
+    return MeetingPage(
         meeting=meeting,
         state=held,
         topics=topics,
-        present=_present(held),
-        powers=_powers(held, texts),
-        delegates=_delegates(meeting, held, alone=alone),
-        process=[] if alone else process(meeting, [*numbers, *(one.number for one in said.remarks.values())], viewer),
+        present=_count_attendees_by_capacity(held),
+        powers=_list_official_attendees(held, texts),
+        delegates=_summarize_delegates(meeting, held, alone=alone),
+        process=[]
+        if alone
+        else list_linked_meetings(meeting, [*numbers, *(one.number for one in said.remarks.values())], viewer),
         notices=[(one, files.get(one.photo)) for one in held.notices],
     )
 
 
-def _order(duty: Duty) -> int:
+def _get_duty_item_number(duty: Duty) -> int:
     return duty.resolution.motion.order
 
 
-def _judged_on(said: Room, order: int, duty: Duty) -> bool:
+def _is_appraised_under_item(said: Room, order: int, duty: Duty) -> bool:
     return any((one.item, one.duty) == (order, str(duty.uuid)) for one in said.appraisals.values())

@@ -9,10 +9,15 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, override
 
-from mulin.apps.deliberation.paper.frame import when
-from mulin.apps.deliberation.queries.meeting import Record, Shown, Topic, shown
-from mulin.apps.deliberation.rules.minutes import Part, Text, numeral, write
-from mulin.apps.deliberation.rules.room import VERBS
+from mulin.apps.deliberation.paper.frame import format_meeting_time
+from mulin.apps.deliberation.queries.meeting import AgendaItemSummary, MeetingPage, MeetingRecord, build_meeting_page
+from mulin.apps.deliberation.rules.minutes import (
+    MinutesSection,
+    ParsedMinutes,
+    format_chinese_numeral,
+    format_minutes_text,
+)
+from mulin.apps.deliberation.rules.room import ROOM_EVENT_TYPES
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import ANONYMOUS
 from mulin.core.language import format_short_date
@@ -21,10 +26,10 @@ from mulin.core.meetings.models import Capacity
 from mulin.core.meetings.rules.moments import format_clock_time
 from mulin.core.records.days import to_local_date
 
-KEEPING = frozenset({"signed_in", "opened", "disposed", "closed", *VERBS})
+RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *ROOM_EVENT_TYPES})
 
 
-def _chair(read: Record) -> str:
+def _describe_chair(read: MeetingRecord) -> str:
     """Describe a meeting's chair: an office holder by name, a resident only by capacity."""
     seat = next((row for row in read.seats if row.office and str(row.uuid) == read.held.chair), None)
     if seat is not None and seat.office is not None:
@@ -32,22 +37,22 @@ def _chair(read: Record) -> str:
     return str(Capacity(read.held.seats[read.held.chair].capacity).label) if read.held.chair else ""
 
 
-def _recorders(read: Record) -> str:
+def _format_recorder_names(read: MeetingRecord) -> str:
     """Return the names of the two staff members who recorded most of a meeting, the busier first."""
-    actors = Counter(line.actor for line in read.lines if line.verb in KEEPING and line.actor != "system")
+    actors = Counter(line.actor for line in read.lines if line.verb in RECORDER_EVENT_TYPES and line.actor != "system")
     known = get_public_actor_names(actors)
     return _("、").join(known[actor] for actor, _n in actors.most_common(2) if actor in known)
 
 
-def _facts(read: Record, page: Shown) -> Iterator[tuple[str, str]]:
+def _list_minutes_header_facts(read: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
     meeting, state = page.meeting, page.state
-    yield _("时间"), when(state.opened_at or meeting.starts_at, state.closed_at)
+    yield _("时间"), format_meeting_time(state.opened_at or meeting.starts_at, state.closed_at)
     yield _("地点"), meeting.room
     if meeting.convenor:
         yield _("召集"), meeting.convenor.title
-    if chair := _chair(read):
+    if chair := _describe_chair(read):
         yield _("主持"), chair
-    yield _("记录"), _recorders(read)
+    yield _("记录"), _format_recorder_names(read)
     entitled = rules.count_entitled_voters(state)
     if entitled:
         yield _("应到"), ngettext("%(n)s 人", "%(n)s 人", entitled) % {"n": entitled}
@@ -60,11 +65,11 @@ def _facts(read: Record, page: Shown) -> Iterator[tuple[str, str]]:
     if away:
         yield _("缺席"), _("；").join(_("%(name)s（已请，没有到）") % {"name": name} for name in away)
     for one in page.state.broken:
-        yield _("前一次"), _broken(one.at, one.entitled, one.present)
+        yield _("前一次"), _describe_inquorate_sitting(one.at, one.entitled, one.present)
     yield _("议题"), "\n" + "\n".join(f"{n}. {topic.item.title}" for n, topic in enumerate(page.topics, 1))
 
 
-def _broken(at: datetime, entitled: int, present: int) -> str:
+def _describe_inquorate_sitting(at: datetime, entitled: int, present: int) -> str:
     facts = {
         "day": format_short_date(to_local_date(at)),
         "time": format_clock_time(at),
@@ -74,15 +79,15 @@ def _broken(at: datetime, entitled: int, present: int) -> str:
     return _("%(day)s %(time)s 不足法定人数，应到 %(entitled)s，在场 %(present)s，改期再开") % facts
 
 
-def _ended(text: str) -> str:
+def _add_full_stop(text: str) -> str:
     """Return a sentence with collapsed whitespace, adding a full stop if it has no closing punctuation."""
     said = " ".join(text.split())
     return said if said[-1:] in "。！？；…”）.!?" else f"{said}。"
 
 
-def _paragraphs(topic: Topic) -> Iterator[str]:
+def _list_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
     for title, texts in topic.sides:
-        yield f"{title}：{' '.join(_ended(text) for text in texts)}"
+        yield f"{title}：{' '.join(_add_full_stop(text) for text in texts)}"
     for opinion in topic.opinions:
         if opinion.text:
             answer = f"{opinion.label}，{opinion.reason}" if opinion.answer else _("会后答复")
@@ -104,17 +109,24 @@ def _paragraphs(topic: Topic) -> Iterator[str]:
         yield _("由%(owner)s在%(day)s以前办好：%(what)s") % facts
 
 
-def draft(read: Record, *, now: datetime) -> str:
+def draft_minutes(read: MeetingRecord, *, now: datetime) -> str:
     """Compose draft minutes from a meeting's record, always in Chinese, from public data and naming no resident."""
     with override("zh-hans"):
-        return _draft(read, now)
+        return _compose_minutes_text(read, now)
 
 
-def _draft(read: Record, now: datetime) -> str:
+def _compose_minutes_text(read: MeetingRecord, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
-    page = shown(read, ANONYMOUS, now=now, alone=True)
+    page = build_meeting_page(read, ANONYMOUS, now=now, alone=True)
     parts = [
-        Part(f"{numeral(n)}、{topic.item.title}", tuple(_paragraphs(topic)) or (_("没有记下发言。"),))
+        MinutesSection(
+            f"{format_chinese_numeral(n)}、{topic.item.title}",
+            tuple(_list_item_paragraphs(topic)) or (_("没有记下发言。"),),
+        )
         for n, topic in enumerate(page.topics, 1)
     ]
-    return write(Text(_("%(title)s会议纪要") % {"title": read.meeting.title}, tuple(_facts(read, page)), parts))
+    return format_minutes_text(
+        ParsedMinutes(
+            _("%(title)s会议纪要") % {"title": read.meeting.title}, tuple(_list_minutes_header_facts(read, page)), parts
+        )
+    )

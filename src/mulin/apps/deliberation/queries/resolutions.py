@@ -10,9 +10,9 @@ from typing import NamedTuple
 from django.db.models import Q, QuerySet, Sum
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.entry_text import tell
+from mulin.apps.deliberation.entry_text import describe_deliberation_entry
 from mulin.apps.deliberation.models import Duty, Resolution, ResolutionObjection, ResolvedMatter
-from mulin.apps.deliberation.queries.meeting import Owed, owed, with_judgements
+from mulin.apps.deliberation.queries.meeting import DutyProgress, list_duties_with_appraisals, list_duty_progress
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
@@ -23,12 +23,12 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import load_thread_entries
 
-WHOLE = ("thread", "meeting__thread", "meeting__place", "motion")
+RESOLUTION_RELATIONS = ("thread", "meeting__thread", "meeting__place", "motion")
 LATE = "late"
 State = Resolution.State
 
 
-class Step(NamedTuple):
+class ResolutionStep(NamedTuple):
     """One stage in a resolution's progress bar."""
 
     name: str
@@ -36,7 +36,7 @@ class Step(NamedTuple):
     state: str  # done, now, todo
 
 
-class Told(NamedTuple):
+class ResolutionHistoryRow(NamedTuple):
     """One line of a resolution's history."""
 
     at: datetime
@@ -46,15 +46,15 @@ class Told(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Shown:
+class ResolutionPage:
     """The contents of a resolution's page."""
 
     resolution: Resolution
-    steps: Sequence[Step]
+    steps: Sequence[ResolutionStep]
     votes: str
-    duties: list[Owed]
+    duties: list[DutyProgress]
     matters: list[Thread]
-    story: list[Told]
+    story: list[ResolutionHistoryRow]
     photos: list[Attachment]
     objections: list[tuple[int, rules.Objection, str]]  # as everybody reads them, each with the name of its answer
     objectors: QuerySet[ResolutionObjection]  # with words and names, read only where they are shown
@@ -65,7 +65,9 @@ class Shown:
         return sum(one.duty.budget for one in self.duties)
 
 
-def resolutions(viewer: Viewer, *, now: datetime, state: str = "", within: str = "") -> QuerySet[Resolution]:
+def list_visible_resolutions(
+    viewer: Viewer, *, now: datetime, state: str = "", within: str = ""
+) -> QuerySet[Resolution]:
     """Return visible resolutions, latest first; the state `late` selects those in force with an overdue duty."""
     rows = gate.filter_visible(Resolution.objects.filter(place_path__startswith=within), viewer, "list")
     if state == LATE:
@@ -78,33 +80,33 @@ def resolutions(viewer: Viewer, *, now: datetime, state: str = "", within: str =
     return rows.select_related("thread", "meeting__place").order_by("-passed_at", "-pk")
 
 
-def _day(at: datetime | None) -> str:
+def _format_optional_day(at: datetime | None) -> str:
     return format_short_date(to_local_date(at)) if at else ""
 
 
-def steps(row: Resolution, *, undone: bool = False) -> list[Step]:
+def list_resolution_steps(row: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
     """Return a resolution's stages, marking the current one; `undone` means a duty ended as unfeasible."""
     until = format_short_date(row.posted_until) if row.posted_until else ""
     order = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
     ended = _("都有了结果，有的办不了") if undone else _("都办完了")
     names_ = [_("通过"), _("张贴公示"), _("生效，各家去办"), ended, _("大家评议")]
     notes = [
-        _day(row.passed_at),
-        _("公示到 %(day)s") % {"day": until} if row.state == State.POSTED else _day(row.posted_at),
-        _day(row.in_force_at),
+        _format_optional_day(row.passed_at),
+        _("公示到 %(day)s") % {"day": until} if row.state == State.POSTED else _format_optional_day(row.posted_at),
+        _format_optional_day(row.in_force_at),
         "",
         "",
     ]
     if row.state == State.REVOKED:
-        return [Step(names_[0], notes[0], "done"), Step(_("撤销了"), "", "now")]
+        return [ResolutionStep(names_[0], notes[0], "done"), ResolutionStep(_("撤销了"), "", "now")]
     reached = order.index(State(row.state)) - (row.state in {State.POSTED, State.IN_FORCE})  # these two take time
     return [
-        Step(name, note, "done" if n <= reached else "now" if n == reached + 1 else "todo")
+        ResolutionStep(name, note, "done" if n <= reached else "now" if n == reached + 1 else "todo")
         for n, (name, note) in enumerate(zip(names_, notes, strict=True))
     ]
 
 
-def votes(row: Resolution) -> str:
+def describe_resolution_vote(row: Resolution) -> str:
     """Describe the vote on a resolution in one sentence with its figures."""
     motion = row.motion
     if motion.counted_at is None:
@@ -115,22 +117,26 @@ def votes(row: Resolution) -> str:
     ) % {"entitled": motion.entitled, "present": motion.counted, "needed": motion.needed, **sums}
 
 
-def shown(row: Resolution, viewer: Viewer, *, now: datetime) -> Shown:
+def build_resolution_page(row: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
     """Build the contents of a resolution's page for a viewer."""
     lines = load_thread_entries(row.thread)
-    state, answers = rules.fold(lines), dict(ResolutionObjection.Answer.choices)
+    state, answers = rules.compute_resolution_state(lines), dict(ResolutionObjection.Answer.choices)
     known = get_public_actor_names({line.actor for line in lines})
     # Objections have their own section on the page, so they are left out of the history.
-    story = [Told(line.at, known.get(line.actor, ""), *tell(line)) for line in lines if "objection" not in line.verb]
+    story = [
+        ResolutionHistoryRow(line.at, known.get(line.actor, ""), *describe_deliberation_entry(line))
+        for line in lines
+        if "objection" not in line.verb
+    ]
     files = gate.filter_visible(Attachment.objects.filter(thread=row.thread), viewer, "read").order_by("pk")
     matters = get_visible_threads_by_number(state.matters if state else (), viewer)
     raised = state.objections if state else {}
     objectors = gate.filter_visible(row.objections.all() if raised else row.objections.none(), viewer, "read")
-    duties = owed(with_judgements(Q(resolution=row)), to_local_date(now))
-    return Shown(
+    duties = list_duty_progress(list_duties_with_appraisals(Q(resolution=row)), to_local_date(now))
+    return ResolutionPage(
         resolution=row,
-        steps=steps(row, undone=any(one.standing == "closed" for one in duties)),
-        votes=votes(row),
+        steps=list_resolution_steps(row, undone=any(one.standing == "closed" for one in duties)),
+        votes=describe_resolution_vote(row),
         duties=duties,
         matters=list(matters.values()),
         story=story,

@@ -12,9 +12,9 @@ from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, ResolvedMatter, Side
-from mulin.apps.deliberation.queries.comers import whereabouts
-from mulin.apps.deliberation.queries.sitters import Sitter, sitters
-from mulin.apps.deliberation.queries.ticking import Ticked, ticked
+from mulin.apps.deliberation.queries.comers import describe_listed_residence
+from mulin.apps.deliberation.queries.sitters import RoomAttendee, list_room_attendees
+from mulin.apps.deliberation.queries.ticking import OptionBallotSummary, find_option_ballots
 from mulin.apps.deliberation.rules import counting, speaking
 from mulin.apps.deliberation.rules import room as rules
 from mulin.apps.deliberation.rules import state as states
@@ -27,16 +27,16 @@ from mulin.core.meetings.rules import Headcount, MeetingPhase
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import load_thread_entries
 
-SHOWN = 20  # notes of an item; all of them stand in the minutes
+MAX_NOTES_SHOWN = 20  # notes of an item; all of them stand in the minutes
 SIDES, STATES, ANSWERS = dict(Side.choices), dict(Motion.State.choices), dict(Opinion.Answer.choices)
 
 
 @dataclass(frozen=True)
-class Waiting:
+class QueuedSpeaker:
     """An attendee in the speaking queue; the first in the list speaks next."""
 
     uuid: str
-    who: Sitter
+    who: RoomAttendee
     side: str
 
     @property
@@ -46,7 +46,7 @@ class Waiting:
 
 
 @dataclass(frozen=True)
-class Moved:
+class MotionRow:
     """A motion with the names of its mover and seconder, and its result."""
 
     uuid: str
@@ -68,7 +68,7 @@ class Moved:
 
 
 @dataclass(frozen=True)
-class Note:
+class ContributionRow:
     """A speech, opinion, appraisal or remark as shown in the room; `number` is a remark's voice number."""
 
     at: datetime
@@ -86,21 +86,21 @@ class Note:
 
 
 @dataclass(frozen=True)
-class OnItem:
+class RoomAgendaItem:
     """An agenda item as the meeting room page shows it, with its queue, motions and notes."""
 
     order: int
     item: meeting_rules.AgendaItemState
-    queue: Sequence[Waiting]
-    before: Moved | None
-    change: Moved | None
-    decided: Sequence[Moved]
-    notes: Sequence[Note]
+    queue: Sequence[QueuedSpeaker]
+    before: MotionRow | None
+    change: MotionRow | None
+    decided: Sequence[MotionRow]
+    notes: Sequence[ContributionRow]
     more: int
     head: Headcount
     barred: str
     duties: Sequence[Duty] = ()
-    ticked: Ticked | None = None
+    ticked: OptionBallotSummary | None = None
     drafted: str = ""  # the motion of the draft that the item is about
 
     @property
@@ -121,21 +121,21 @@ class OnItem:
         return next((one.uuid for one in self.decided if one.doubt), "")
 
     @property
-    def voting(self) -> Moved | None:
+    def voting(self) -> MotionRow | None:
         """Return the motion to vote on next: a pending amendment, else the main motion."""
         return self.change or self.before
 
 
 @dataclass(frozen=True)
-class Standing:
+class RoomPage:
     """The contents of the meeting room page."""
 
     meeting: Meeting
     state: meeting_rules.MeetingState
     version: int
-    people: Sequence[Sitter]
-    items: Sequence[OnItem]
-    now: OnItem | None
+    people: Sequence[RoomAttendee]
+    items: Sequence[RoomAgendaItem]
+    now: RoomAgendaItem | None
     head: Headcount
     lost: str
     since: datetime | None
@@ -144,12 +144,12 @@ class Standing:
     missing: Sequence[tuple[UUID, str, str]] = ()
 
     @property
-    def here(self) -> list[Sitter]:
+    def here(self) -> list[RoomAttendee]:
         """Return the attendees who are present now."""
         return [one for one in self.people if one.here]
 
 
-def stage(state: meeting_rules.MeetingState, now: datetime) -> str:
+def compute_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
     """Return the meeting room's phase: wanted, before, open, broken or over.
 
     A meeting without a procedure is open from its announced start.
@@ -164,18 +164,18 @@ def stage(state: meeting_rules.MeetingState, now: datetime) -> str:
     return "wanted" if state.phase is MeetingPhase.WANTED else "over"
 
 
-def standing(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> Standing:
+def build_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> RoomPage:
     """Build the meeting room page, reading entries, names and texts once; `item` is the current agenda item."""
     lines = load_thread_entries(meeting.thread)
-    state, room = rules.fold(lines)
+    state, room = rules.compute_meeting_and_room(lines)
     procedure = state.procedure or meeting_rules.NO_PROCEDURE
-    people = sitters(meeting, state, viewer, now)
-    where = stage(state, now)
-    reader = _Reader(state, room, {str(one.uuid): one for one in people}, _words(room), now)
-    duties = _duties(state)
+    people = list_room_attendees(meeting, state, viewer, now)
+    where = compute_room_phase(state, now)
+    reader = _RoomItemBuilder(state, room, {str(one.uuid): one for one in people}, _load_room_texts(room), now)
+    duties = _list_duties_to_appraise(state)
     items = [reader.build_item(order, duties) for order in state.items]
     left = [one for one in items if not one.item.disposition]
-    return Standing(
+    return RoomPage(
         meeting=meeting,
         state=state,
         version=len(lines),
@@ -185,13 +185,15 @@ def standing(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) 
         head=meeting_rules.compute_headcount_at(procedure, state, now),
         lost=meeting_rules.describe_missing_quorum(procedure, state, now) if where == "open" else "",
         since=meeting_rules.find_quorum_lost_time(procedure, state, now) if where == "open" else None,
-        hindered=_hindered(state, now) if where == "before" else (),
+        hindered=_list_opening_obstacles(state, now) if where == "before" else (),
         phase=where,
-        missing=_missing(meeting, state, viewer) if where in {"before", "open"} else (),
+        missing=_list_absent_members(meeting, state, viewer) if where in {"before", "open"} else (),
     )
 
 
-def _missing(meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer) -> list[tuple[UUID, str, str]]:
+def _list_absent_members(
+    meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer
+) -> list[tuple[UUID, str, str]]:
     """Return the people on the meeting's list who have not signed in, with a note where a name is ambiguous."""
     came = {seat.listed for seat in state.sitting_seats.values()}
     if set(state.roll) <= came:
@@ -199,24 +201,28 @@ def _missing(meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer
     rows = list(meetings.list_visible_roll(meeting, viewer))
     names = Counter(row.name for row in rows)
     return [
-        (row.uuid, row.name, whereabouts(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "")
+        (
+            row.uuid,
+            row.name,
+            describe_listed_residence(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "",
+        )
         for row in rows
         if str(row.uuid) not in came
     ]
 
 
-def _hindered(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
+def _list_opening_obstacles(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
     """Return the reasons why the meeting cannot be opened yet."""
     found = meeting_rules.list_action_violations(state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now)
     return [one.words for one in found if one.blocks]
 
 
-def room_of(meeting: Meeting) -> states.Room:
+def load_room_state(meeting: Meeting) -> states.Room:
     """Compute a meeting's speeches, motions and opinions so far from its entries."""
-    return rules.fold(load_thread_entries(meeting.thread))[1]
+    return rules.compute_meeting_and_room(load_thread_entries(meeting.thread))[1]
 
 
-def _words(room: states.Room) -> dict[str, str]:
+def _load_room_texts(room: states.Room) -> dict[str, str]:
     """Return the texts of a room's speeches, opinions and remarks by uuid; erased ones are empty."""
     wanted = [one.gist for one in room.speeches.values() if one.gist]
     wanted += [one.text for one in room.opinions.values()] + [one.text for one in room.remarks.values()]
@@ -224,7 +230,7 @@ def _words(room: states.Room) -> dict[str, str]:
     return {str(uuid): text for uuid, text in rows}
 
 
-def _duties(state: meeting_rules.MeetingState) -> list[Duty]:
+def _list_duties_to_appraise(state: meeting_rules.MeetingState) -> list[Duty]:
     """Return the completed duties on the matters that this meeting appraises, except reopened matters."""
     numbers = [item.about for item in state.items.values() if item.about and item.purpose == "evaluate"]
     if not numbers:
@@ -236,14 +242,14 @@ def _duties(state: meeting_rules.MeetingState) -> list[Duty]:
     return list(rows.select_related("owner").order_by("pk"))
 
 
-class _Reader:
+class _RoomItemBuilder:
     """A builder of the room page's agenda items, which replaces uuids with names and texts."""
 
     def __init__(
         self,
         state: meeting_rules.MeetingState,
         room: states.Room,
-        people: Mapping[str, Sitter],
+        people: Mapping[str, RoomAttendee],
         words: Mapping[str, str],
         now: datetime,
     ) -> None:
@@ -252,7 +258,7 @@ class _Reader:
     def format_attendee(self, seat: str) -> str:
         return str(self.people[seat]) if seat in self.people else ""
 
-    def build_item(self, order: int, duties: Sequence[Duty]) -> OnItem:
+    def build_item(self, order: int, duties: Sequence[Duty]) -> RoomAgendaItem:
         item = self.state.items[order]
         before = self.room.find_pending_motion(order)
         changes = self.room.list_pending_amendments(before) if before else []
@@ -270,57 +276,59 @@ class _Reader:
             self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, "vote", self.at, order
         )
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
-        return OnItem(
+        return RoomAgendaItem(
             order=order,
             item=item,
             queue=[
-                Waiting(name, self.people[self.room.speeches[name].seat], self.room.speeches[name].side)
-                for name in speaking.order(self.room, order, self.state.procedure)
+                QueuedSpeaker(name, self.people[self.room.speeches[name].seat], self.room.speeches[name].side)
+                for name in speaking.order_speaking_queue(self.room, order, self.state.procedure)
                 if self.room.speeches[name].seat in self.people
             ],
             before=self.build_motion_row(before) if before else None,
             change=self.build_motion_row(changes[0]) if changes else None,
             decided=[self.build_motion_row(name) for _at, name in sorted(over)],
-            notes=notes[:SHOWN],
-            more=max(0, len(notes) - SHOWN),
+            notes=notes[:MAX_NOTES_SHOWN],
+            more=max(0, len(notes) - MAX_NOTES_SHOWN),
             head=meeting_rules.compute_headcount_at(
                 self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, self.at, order
             ),
             barred="".join(one.words for one in found if one.code != "quorum"),
             duties=[duty for duty in duties if duty.number == item.about],
-            ticked=ticked(self.room, order, item.title),
+            ticked=find_option_ballots(self.room, order, item.title),
             drafted=draft.motion if draft else "",
         )
 
-    def build_motion_row(self, name: str) -> Moved:
+    def build_motion_row(self, name: str) -> MotionRow:
         motion = self.room.motions[name]
-        result = counting.account(self.state, motion)
-        doubt = counting.questioned(self.state, motion) if motion.vote else ""
-        return Moved(
+        result = counting.describe_motion_result(self.state, motion)
+        doubt = counting.find_vote_invalidity(self.state, motion) if motion.vote else ""
+        return MotionRow(
             name, motion, self.format_attendee(motion.mover), self.format_attendee(motion.seconder), result, doubt
         )
 
-    def list_appraisal_notes(self, order: int, duties: Iterable[Duty]) -> Iterable[Note]:
+    def list_appraisal_notes(self, order: int, duties: Iterable[Duty]) -> Iterable[ContributionRow]:
         """Yield the appraisals already given on an item, so that nobody is asked twice."""
         what = {str(duty.uuid): duty.what for duty in duties}
         for one in self.room.appraisals.values():
             if one.item == order:
                 said = _("说解决了") if one.solved else _("说没有解决")
                 side = _("%(said)s，满意 %(n)s 分：") % {"said": said, "n": one.satisfied}
-                yield Note(one.at, self.format_attendee(one.seat), what.get(one.duty, ""), side)
+                yield ContributionRow(one.at, self.format_attendee(one.seat), what.get(one.duty, ""), side)
 
-    def list_contribution_notes(self, order: int) -> Iterable[Note]:
+    def list_contribution_notes(self, order: int) -> Iterable[ContributionRow]:
         for speech in self.room.speeches.values():
             if speech.item == order and speech.state == "spoken" and speech.spoke_at:
                 words, side = self.words.get(speech.gist, ""), str(SIDES[speech.side])
-                yield Note(speech.spoke_at, self.format_attendee(speech.seat), words, side, seconds=speech.seconds)
+                yield ContributionRow(
+                    speech.spoke_at, self.format_attendee(speech.seat), words, side, seconds=speech.seconds
+                )
         for opinion in self.room.opinions.values():
             if opinion.item == order:
                 words, side = self.words.get(opinion.text, ""), str(SIDES[opinion.side])
                 answer = str(ANSWERS.get(opinion.answer, ""))
-                yield Note(opinion.at, self.format_attendee(opinion.seat), words, side, answer=answer)
+                yield ContributionRow(opinion.at, self.format_attendee(opinion.seat), words, side, answer=answer)
         for remark in self.room.remarks.values():
             if remark.item == order:
-                yield Note(
+                yield ContributionRow(
                     remark.at, self.format_attendee(remark.seat), self.words.get(remark.text, ""), number=remark.number
                 )

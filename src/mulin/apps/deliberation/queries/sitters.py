@@ -17,11 +17,11 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import begins, initials
 
-MOST = 8  # who could be meant, as many as one sees at a glance
+MAX_MATCHES = 8  # who could be meant, as many as one sees at a glance
 
 
 @dataclass(frozen=True)
-class Sitter:
+class RoomAttendee:
     """A person signed in to a meeting; `n` is the order of signing in, which never changes."""
 
     uuid: UUID
@@ -38,22 +38,24 @@ class Sitter:
         return f"{self.n} {self.name}"
 
 
-def sitters(meeting: Meeting, state: rules.MeetingState, viewer: Viewer, now: datetime) -> list[Sitter]:
+def list_room_attendees(
+    meeting: Meeting, state: rules.MeetingState, viewer: Viewer, now: datetime
+) -> list[RoomAttendee]:
     """Return the attendees of the current sitting, ordered by their numbers."""
     there = set(rules.list_seats_present(state.seats, now))
     procedure = state.procedure or rules.NO_PROCEDURE
     rows = meetings.list_meeting_attendance(meeting, viewer).select_related("unit").order_by("pk")
-    found: list[Sitter] = []
+    found: list[RoomAttendee] = []
     numbers = state.seat_numbers
     for row in rows:
         seat = state.seats.get(str(row.uuid))
         if seat is None or seat.sitting != state.sitting:
             continue
-        sitter = Sitter(
+        sitter = RoomAttendee(
             uuid=row.uuid,
             n=numbers[str(row.uuid)],
             name=row.name,
-            note=_note(row),
+            note=_describe_affiliation(row),
             letters=initials(row.name),
             here=str(row.uuid) in there,
             votes=rules.has_voting_right(procedure, state, seat),
@@ -64,7 +66,7 @@ def sitters(meeting: Meeting, state: rules.MeetingState, viewer: Viewer, now: da
     return found
 
 
-def _note(row: Attendance) -> str:
+def _describe_affiliation(row: Attendance) -> str:
     if row.office is not None:
         return f"{row.office.group.title} {_(row.office.title)}"
     if row.unit is not None:
@@ -72,7 +74,7 @@ def _note(row: Attendance) -> str:
     return row.person.place.title if row.person else ""
 
 
-def named(people: Sequence[Sitter], typed: str) -> Sitter:
+def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAttendee:
     """Return the one attendee matching a number, a name, part of one or initials, preferring those present."""
     text = typed.strip()
     if not text:
@@ -89,6 +91,6 @@ def named(people: Sequence[Sitter], typed: str) -> Sitter:
     if not found:
         raise Refusal(_("签到的人里没有“%(who)s”，请先签到。") % {"who": text})
     if len(found) > 1:
-        who = "、".join(str(one) for one in found[:MOST])
+        who = "、".join(str(one) for one in found[:MAX_MATCHES])
         raise Refusal(_("“%(who)s”有几位：%(found)s。请写号码。") % {"who": text, "found": who})
     return found[0]

@@ -8,7 +8,7 @@ from functools import cached_property
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules import room, ticking
-from mulin.apps.deliberation.rules.state import STRUCK, VOID, Room, Slip, Ticking
+from mulin.apps.deliberation.rules.state import STRUCK, VOID, OptionBallot, OptionPoll, Room
 from mulin.core import costs, gate, priorities
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Meeting
@@ -17,7 +17,7 @@ from mulin.core.records.writing import load_thread_entries
 from mulin.engines import budget
 
 
-def slip_words(slip: Slip) -> str:
+def format_option_ballot(slip: OptionBallot) -> str:
     """Format one ballot as its ticked numbers, or as blank, void or deleted."""
     if isinstance(slip, str):
         return _("删掉了") if slip == STRUCK else _("废票")
@@ -25,16 +25,16 @@ def slip_words(slip: Slip) -> str:
 
 
 @dataclass(frozen=True)
-class Ticked:
+class OptionBallotSummary:
     """An agenda item's spending options with the ballots cast and their result."""
 
     title: str
-    state: Ticking
+    state: OptionPoll
 
     @cached_property
     def outcome(self) -> budget.Outcome:
         """Return the budget engine's allocation for these ballots."""
-        return ticking.outcome(self.state)
+        return ticking.compute_poll_outcome(self.state)
 
     @cached_property
     def result(self) -> BudgetResult:
@@ -63,7 +63,7 @@ class Ticked:
     @property
     def slips(self) -> list[str]:
         """Return every ballot as text, in order of entry."""
-        return [slip_words(slip) for slip in self.state.slips]
+        return [format_option_ballot(slip) for slip in self.state.slips]
 
     @property
     def motion(self) -> str:
@@ -77,19 +77,19 @@ class Ticked:
         )
 
 
-def ticked(said: Room, order: int, title: str) -> Ticked | None:
+def find_option_ballots(said: Room, order: int, title: str) -> OptionBallotSummary | None:
     """Return the summary of an agenda item's option ballots, or None if it has no options."""
-    return Ticked(title, said.tickings[order]) if order in said.tickings else None
+    return OptionBallotSummary(title, said.tickings[order]) if order in said.tickings else None
 
 
-def settled(number: str, viewer: Viewer) -> list[BudgetResult]:
+def list_settled_priorities(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the option ballot results of a meeting's settled items, for use by other apps."""
     meeting = gate.filter_visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
     if meeting is None:
         return []
-    held, said = room.fold(load_thread_entries(meeting.thread))
+    held, said = room.compute_meeting_and_room(load_thread_entries(meeting.thread))
     return [
-        Ticked(item.title, one).result
+        OptionBallotSummary(item.title, one).result
         for order, one in said.tickings.items()
         if one.returned and (item := held.items[order]).disposition and not item.postponed
     ]

@@ -47,7 +47,7 @@ class Arrival:
         return _ONE_NAME.fullmatch(self.who) is not None
 
 
-def _who_and_door(words: str) -> tuple[str, str]:
+def _split_name_and_door(words: str) -> tuple[str, str]:
     parts = [part for part in _APART.split(extract_name_and_door(words) or words) if part]
     joined = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
     if joined and address.parse_address(joined[2]):
@@ -56,7 +56,7 @@ def _who_and_door(words: str) -> tuple[str, str]:
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
 
-def _take_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
+def _extract_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
     """Return a line without its times, and each time with whether it is marked as a departure."""
     times = []
 
@@ -78,16 +78,16 @@ def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
     return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
 
 
-def read(sheet: str) -> Iterator[Arrival]:
+def parse_sign_in_sheet(sheet: str) -> Iterator[Arrival]:
     r"""Parse each line of a sign-in sheet that names somebody; a line without a time takes the previous line's.
 
-    >>> [(one.who, one.door, one.came) for one in read("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
+    >>> [(one.who, one.door, one.came) for one in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
     [('王桂芳', '3-201', datetime.time(18, 55)), ('李志强', '3幢202', datetime.time(18, 55))]
     """
     above: time | None = None
     for line in filter(None, map(str.strip, sheet.splitlines())):
-        words, times = _take_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
-        who, door = _who_and_door(words)
+        words, times = _extract_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
+        who, door = _split_name_and_door(words)
         if not who:
             continue
         if len(line) > LONGEST_LINE or not _is_readable(door, times):
@@ -99,7 +99,7 @@ def read(sheet: str) -> Iterator[Arrival]:
         yield Arrival(line, who, door, above, went)
 
 
-def on(begins: datetime, at: time) -> datetime:
+def resolve_meeting_time(begins: datetime, at: time) -> datetime:
     """Return the datetime nearest a meeting's start for a clock time: 7:05 may be evening, 0:30 the next day."""
     moment = datetime.combine(begins.date(), at, tzinfo=begins.tzinfo)
     meant = (moment + timedelta(hours=later) for later in ((0, 12, 24) if at.hour < 12 else (0,)))

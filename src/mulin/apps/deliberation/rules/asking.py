@@ -11,24 +11,24 @@ from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import require
 
 
-def moment(said: MeetingEntry) -> datetime:
+def get_act_time(said: MeetingEntry) -> datetime:
     """Return the time at which an act happened, which may precede the time its entry was written."""
     return datetime.fromisoformat(said.payload["at"])
 
 
-def on_item(meeting: MeetingState, order: int) -> None:
+def require_agenda_item(meeting: MeetingState, order: int) -> None:
     """Refuse unless the item is on the meeting's agenda."""
     require(order in meeting.items, _("没有这个议题。"))
 
 
-def sitting(meeting: MeetingState, seat: str, at: datetime) -> None:
+def require_attendee_present(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee was signed in and present at the given time."""
     require(seat in meeting.seats, _("请先签到。"))
     require(seat in list_seats_present(meeting.seats, at), _("这位那时候不在会场。"))
 
 
-def speaking(meeting: MeetingState, seat: str, at: datetime) -> None:
+def require_may_debate(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee is present and is not a chair whom the procedure requires to be neutral."""
-    sitting(meeting, seat, at)
+    require_attendee_present(meeting, seat, at)
     neutral = meeting.procedure is not None and meeting.procedure.neutral_chair
     require(not neutral or seat != meeting.chair, _("主持人不参加讨论；要说话，请先请别人来主持。"))

@@ -20,20 +20,20 @@ from mulin.core.meetings.rules.state import MeetingState
 from mulin.core.meetings.rules.tally import ChannelCount, MotionTally, compute_motion_verdict
 from mulin.core.refusals import Refusal
 
-WRITTEN = ("entitled", "present", "conflicted", "procedure", "passed", "needed", "of")
+RECORDED_VOTE_FIELDS = ("entitled", "present", "conflicted", "procedure", "passed", "needed", "of")
 
 
-def channels(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, ...]:
+def parse_counts(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, ...]:
     """Build the `ChannelCount` objects from the dicts stored in an entry."""
     return tuple(ChannelCount(**row) for row in rows)
 
 
-def plain(count: ChannelCount) -> dict[str, Any]:
+def serialize_count(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the dict that an entry stores."""
-    return columns(count) | ({"area": count.area, "area_yes": count.area_yes} if count.area else {})
+    return build_count_columns(count) | ({"area": count.area, "area_yes": count.area_yes} if count.area else {})
 
 
-def columns(count: ChannelCount) -> dict[str, Any]:
+def build_count_columns(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the column values of its database row."""
     return {
         "channel": count.channel,
@@ -45,39 +45,39 @@ def columns(count: ChannelCount) -> dict[str, Any]:
     }
 
 
-def procedure_of(meeting: MeetingState) -> Procedure:
+def get_meeting_procedure(meeting: MeetingState) -> Procedure:
     """Return a meeting's procedure, refusing if it has none."""
     if meeting.procedure is None:
         raise Refusal(_("这个会没有定议事规程，不能表决；请在通知里选好规程。"))
     return meeting.procedure
 
 
-def votes(meeting: MeetingState, seat: str, item: int) -> bool:
+def has_vote_on_item(meeting: MeetingState, seat: str, item: int) -> bool:
     """Return whether an attendee may vote on an item: entitled under the procedure and not recused."""
     held = meeting.seats[seat]
-    return has_voting_right(procedure_of(meeting), meeting, held) and item not in held.conflicts
+    return has_voting_right(get_meeting_procedure(meeting), meeting, held) and item not in held.conflicts
 
 
-def headcount(meeting: MeetingState, item: int, at: datetime) -> Headcount:
+def compute_item_headcount(meeting: MeetingState, item: int, at: datetime) -> Headcount:
     """Return the numbers entitled, present and recused for an agenda item at a given time."""
-    return compute_headcount_at(procedure_of(meeting), meeting, at, item)
+    return compute_headcount_at(get_meeting_procedure(meeting), meeting, at, item)
 
 
-def taken(count: ChannelCount) -> int:
+def count_method_participants(count: ChannelCount) -> int:
     """Count the people who used one voting method: ballots issued, or hands counted."""
     return count.returned if count.issued is None else max(count.issued, count.returned)
 
 
-def vote(meeting: MeetingState, item: int, at: datetime, counted: tuple[ChannelCount, ...]) -> Vote:
+def compute_vote(meeting: MeetingState, item: int, at: datetime, counted: tuple[ChannelCount, ...]) -> Vote:
     """Compute a vote's verdict from its counts, refusing a missing quorum or more votes than voters."""
-    procedure = procedure_of(meeting)
+    procedure = get_meeting_procedure(meeting)
     lost = describe_missing_quorum(procedure, meeting, at, item)
     if lost:
         raise Refusal(lost)
-    head = headcount(meeting, item, at)
+    head = compute_item_headcount(meeting, item, at)
     verdict = compute_motion_verdict(procedure, MotionTally(head.entitled, head.counted, counted, meeting.area))
     # Issued ballots count, not only returned ones: whoever took a ballot may not also raise a hand.
-    people = sum(taken(count) for count in counted)
+    people = sum(count_method_participants(count) for count in counted)
     if people > head.counted:
         facts = {"people": people, "counted": head.counted}
         raise Refusal(
@@ -96,27 +96,27 @@ def vote(meeting: MeetingState, item: int, at: datetime, counted: tuple[ChannelC
     )
 
 
-def written(made: Vote) -> dict[str, Any]:
+def serialize_vote_figures(made: Vote) -> dict[str, Any]:
     """Return the figures of a vote that its entry stores, so that anybody can recompute them."""
-    return {name: getattr(made, name) for name in WRITTEN}
+    return {name: getattr(made, name) for name in RECORDED_VOTE_FIELDS}
 
 
-def words(meeting: MeetingState, made: Vote) -> str:
+def describe_verdict(meeting: MeetingState, made: Vote) -> str:
     """Describe a vote's verdict in one sentence with its figures."""
     return compute_motion_verdict(
-        procedure_of(meeting), MotionTally(made.entitled, made.counted, made.counts, meeting.area)
+        get_meeting_procedure(meeting), MotionTally(made.entitled, made.counted, made.counts, meeting.area)
     ).words
 
 
-def missing(made: Vote) -> int:
+def count_non_voters(made: Vote) -> int:
     """Count the voters who were present but cast no vote."""
     return made.counted - sum(count.returned for count in made.counts)
 
 
-def account(meeting: MeetingState, motion: Motion) -> str:
+def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     """Describe a motion's verdict, the number who did not vote, and every earlier count that was replaced."""
-    said = [words(meeting, motion.vote)] if motion.vote else []
-    if motion.vote and (silent := missing(motion.vote)):
+    said = [describe_verdict(meeting, motion.vote)] if motion.vote else []
+    if motion.vote and (silent := count_non_voters(motion.vote)):
         said.append(_("另有 %(n)s 位在场，没有表决。") % {"n": silent})
     for made, reason in motion.earlier:
         tally = MotionTally(made.entitled, made.counted, made.counts)
@@ -128,7 +128,7 @@ def account(meeting: MeetingState, motion: Motion) -> str:
     return " ".join(said)
 
 
-def questioned(meeting: MeetingState, motion: Motion) -> str:
+def find_vote_invalidity(meeting: MeetingState, motion: Motion) -> str:
     """Return why a vote is invalid under the attendance as now recorded, or "" if it is still valid.
 
     A departure recorded late, on another device, may show that the quorum was missing, or that more votes
@@ -137,7 +137,7 @@ def questioned(meeting: MeetingState, motion: Motion) -> str:
     if motion.vote is None:
         return ""
     try:
-        again = vote(meeting, motion.item, motion.vote.at, motion.vote.counts)
+        again = compute_vote(meeting, motion.item, motion.vote.at, motion.vote.counts)
     except Refusal as refusal:
         return str(refusal)
     if again.passed != motion.vote.passed:

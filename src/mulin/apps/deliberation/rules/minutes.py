@@ -16,7 +16,7 @@ DIGITS = "零一二三四五六七八九"
 
 
 @dataclass(frozen=True)
-class Part:
+class MinutesSection:
     """A section of the minutes: a heading and its paragraphs."""
 
     heading: str
@@ -24,18 +24,18 @@ class Part:
 
 
 @dataclass(frozen=True)
-class Text:
+class ParsedMinutes:
     """The structure of a meeting's minutes: title, ordered facts and sections."""
 
     title: str
     facts: Sequence[tuple[str, str]]
-    parts: Sequence[Part] = field(default_factory=tuple)
+    parts: Sequence[MinutesSection] = field(default_factory=tuple)
 
 
-def numeral(n: int) -> str:
+def format_chinese_numeral(n: int) -> str:
     """Format a number below 100 as a Chinese numeral for a heading.
 
-    >>> [numeral(n) for n in (1, 10, 12, 20, 35)]
+    >>> [format_chinese_numeral(n) for n in (1, 10, 12, 20, 35)]
     ['一', '十', '十二', '二十', '三十五']
     """
     tens, ones = divmod(n, 10)
@@ -43,24 +43,24 @@ def numeral(n: int) -> str:
     return head + (DIGITS[ones] if ones or not tens else "")
 
 
-def write(text: Text) -> str:
+def format_minutes_text(text: ParsedMinutes) -> str:
     """Format structured minutes as one plain text."""
     facts = [f"{name}：{value}" for name, value in text.facts]
     parts = ["\n".join([part.heading, *part.paragraphs]) for part in text.parts]
     return "\n\n".join([text.title, "\n".join(facts), *parts])
 
 
-def read(written: str) -> Text:
+def parse_minutes(written: str) -> ParsedMinutes:
     """Parse possibly edited minutes into title, facts and sections; unrecognised lines stay paragraphs.
 
-    >>> found = read("会议纪要" + chr(10) + "时间：19:00" + chr(10) + "一、停车" + chr(10) + "划线。")
+    >>> found = parse_minutes("会议纪要" + chr(10) + "时间：19:00" + chr(10) + "一、停车" + chr(10) + "划线。")
     >>> found.facts, found.parts[0].heading, found.parts[0].paragraphs
     ((('时间', '19:00'),), '一、停车', ('划线。',))
     """
     lines = [line.strip() for line in written.splitlines() if line.strip()]
     title = lines.pop(0) if lines and not FACT.fullmatch(lines[0]) else ""
     facts: list[tuple[str, str]] = []
-    while lines and not _heads(lines[0], facts):
+    while lines and not _is_section_heading(lines[0], facts):
         found = FACT.fullmatch(lines[0])
         if found:
             facts.append((found[1], found[2]))
@@ -69,15 +69,15 @@ def read(written: str) -> Text:
         else:
             break
         lines.pop(0)
-    return Text(title, tuple(facts), tuple(_parts(lines)))
+    return ParsedMinutes(title, tuple(facts), tuple(_split_into_sections(lines)))
 
 
-def _heads(line: str, facts: Sequence[tuple[str, str]]) -> bool:
+def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
     """Return whether a line is a heading that ends the facts, rather than a numbered point of the last fact."""
     return bool(HEADING.fullmatch(line)) and not (line[0].isdigit() and facts)
 
 
-def _parts(lines: Iterable[str]) -> list[Part]:
+def _split_into_sections(lines: Iterable[str]) -> list[MinutesSection]:
     found: list[tuple[str, list[str]]] = []
     for line in lines:
         if HEADING.fullmatch(line) and not line[0].isdigit():
@@ -86,4 +86,4 @@ def _parts(lines: Iterable[str]) -> list[Part]:
             if not found:
                 found.append(("", []))
             found[-1][1].append(line)
-    return [Part(heading, tuple(paragraphs)) for heading, paragraphs in found]
+    return [MinutesSection(heading, tuple(paragraphs)) for heading, paragraphs in found]

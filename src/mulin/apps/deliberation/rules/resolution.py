@@ -73,7 +73,7 @@ class Resolution:
         return [duty for duty in owed if not duty.done or duty.number in again]
 
 
-def _passed(_state: None, said: MeetingEntry) -> Resolution:
+def _apply_resolution_passed(_state: None, said: MeetingEntry) -> Resolution:
     fact = said.payload
     require(fact["text"], _("请写决议的原文。"))
     return Resolution(
@@ -86,7 +86,7 @@ def _passed(_state: None, said: MeetingEntry) -> Resolution:
     )
 
 
-def _duty_set(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_added(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     require(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
     require(not fact["number"] or fact["number"] in state.matters, _("决议里没有这件事。"))
@@ -99,14 +99,14 @@ def _duty_set(state: Resolution, said: MeetingEntry) -> Resolution:
     return replace(state, duties={**state.duties, fact["duty"]: duty})
 
 
-def _duty_struck(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_deleted(state: Resolution, said: MeetingEntry) -> Resolution:
     name = said.payload["duty"]
     require(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     return replace(state, duties={other: duty for other, duty in state.duties.items() if other != name})
 
 
-def _duty_put_off(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_postponed(state: Resolution, said: MeetingEntry) -> Resolution:
     """Postpone a duty whose deadline falls before the resolution takes effect, since nobody could meet it."""
     name, due = said.payload["duty"], date.fromisoformat(said.payload["due"])
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
@@ -115,7 +115,7 @@ def _duty_put_off(state: Resolution, said: MeetingEntry) -> Resolution:
     return replace(state, duties={**state.duties, name: replace(state.duties[name], due=due)})
 
 
-def _posted(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_resolution_posted(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     require(state.state == "passed", _("这个决议已经张贴过了，或者已经撤销。"))
     require(state.duties, _("张贴以前要写明由谁办、哪天办完。"))
@@ -126,7 +126,7 @@ def _posted(state: Resolution, said: MeetingEntry) -> Resolution:
     return replace(state, state="posted", posted_at=posted_at, posted_where=fact["where"], posted_until=until)
 
 
-def _objected(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_objection_raised(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     require(state.state != "revoked", _("这个决议已经撤销了。"))
     require(state.state == "posted", _("这个决议不在公示。有意见请当作一件事说出来，一样会答复。"))
@@ -134,7 +134,7 @@ def _objected(state: Resolution, said: MeetingEntry) -> Resolution:
     return replace(state, objections={**state.objections, fact["order"]: one})
 
 
-def _answered(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_objection_answered(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     require(state.state != "revoked", _("这个决议已经撤销了。"))
     require(fact["order"] in state.unanswered, _("这条异议已经答复过了，或者没有这一条。"))
@@ -144,14 +144,14 @@ def _answered(state: Resolution, said: MeetingEntry) -> Resolution:
     return replace(state, objections={**state.objections, fact["order"]: one})
 
 
-def _detached(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_detached(state: Resolution, said: MeetingEntry) -> Resolution:
     """Detach a duty from a matter that can take no commitment, so that the duty is tracked by itself."""
     name = said.payload["duty"]
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     return replace(state, duties={**state.duties, name: replace(state.duties[name], number="")})
 
 
-def _in_force(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_resolution_in_force(state: Resolution, said: MeetingEntry) -> Resolution:
     require(state.state != "revoked", _("这个决议已经撤销了。"))
     require(not state.unanswered, _("还有 %(n)s 条异议没有答复，都答复了才能生效。") % {"n": len(state.unanswered)})
     require(state.state == "posted" and state.posted_until is not None, _("决议要先张贴公示，才能生效。"))
@@ -163,7 +163,7 @@ def _in_force(state: Resolution, said: MeetingEntry) -> Resolution:
     return replace(state, state="in_force", in_force_at=said.at)
 
 
-def _settled(state: Resolution) -> Resolution:
+def _advance_if_complete(state: Resolution) -> Resolution:
     """Advance a resolution to delivered once no duty is left, and to evaluated once its matters are closed."""
     if state.state == "in_force" and not state.left:
         state = replace(state, state="delivered")
@@ -171,7 +171,7 @@ def _settled(state: Resolution) -> Resolution:
     return replace(state, state="evaluated") if state.state == "delivered" and over else state
 
 
-def _duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     duty = state.duties.get(fact["duty"])
     require(state.state == "in_force", _("决议没有生效，或者已经办完了。"))
@@ -179,17 +179,17 @@ def _duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
     assert duty is not None  # noqa: S101  asked just above
     require(not duty.number, _("这一项已经成了事项上的承诺，请在那件事里记“办完了”。"))
     require(fact["text"], _("请写办得怎么样。"))
-    return _settled(replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)}))
+    return _advance_if_complete(replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)}))
 
 
-def _duty_kept(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_commitment_delivered(state: Resolution, said: MeetingEntry) -> Resolution:
     """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
     name = said.payload["duty"]
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
-    return _settled(replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)}))
+    return _advance_if_complete(replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)}))
 
 
-def _matter(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
+def _build_matter_transition(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
     """Return the transition that records a matter's new state on a resolution."""
 
     def move(state: Resolution, said: MeetingEntry) -> Resolution:
@@ -202,12 +202,12 @@ def _matter(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
             for name, duty in state.duties.items()
         }
         after = replace(state, duties=duties, matters={**state.matters, number: stands})
-        return _settled(replace(after, state="in_force") if where == "reopened" else after)
+        return _advance_if_complete(replace(after, state="in_force") if where == "reopened" else after)
 
     return move
 
 
-def _revoked(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_resolution_revoked(state: Resolution, said: MeetingEntry) -> Resolution:
     require(state.state != "revoked", _("这个决议已经撤销了。"))
     require(state.state in {"passed", "posted", "in_force"}, _("已经办完的决议不能撤销。"))
     require(said.payload["reason"], _("请写为什么撤销、凭哪一个决议。"))
@@ -217,26 +217,26 @@ def _revoked(state: Resolution, said: MeetingEntry) -> Resolution:
 
 
 _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
-    "resolution_passed": _passed,
-    "duty_set": _duty_set,
-    "duty_struck": _duty_struck,
-    "duty_put_off": _duty_put_off,
-    "resolution_posted": _posted,
-    "resolution_in_force": _in_force,
-    "duty_done": _duty_done,
-    "duty_kept": _duty_kept,
-    "duty_detached": _detached,
-    "objection_raised": _objected,
-    "objection_answered": _answered,
+    "resolution_passed": _apply_resolution_passed,
+    "duty_set": _apply_duty_added,
+    "duty_struck": _apply_duty_deleted,
+    "duty_put_off": _apply_duty_postponed,
+    "resolution_posted": _apply_resolution_posted,
+    "resolution_in_force": _apply_resolution_in_force,
+    "duty_done": _apply_duty_done,
+    "duty_kept": _apply_commitment_delivered,
+    "duty_detached": _apply_duty_detached,
+    "objection_raised": _apply_objection_raised,
+    "objection_answered": _apply_objection_answered,
     "redacted": lambda state, _said: state,
-    "matter_delivered": _matter("delivered"),
-    "matter_closed": _matter("closed"),
-    "matter_reopened": _matter("reopened"),
-    "resolution_revoked": _revoked,
+    "matter_delivered": _build_matter_transition("delivered"),
+    "matter_closed": _build_matter_transition("closed"),
+    "matter_reopened": _build_matter_transition("reopened"),
+    "resolution_revoked": _apply_resolution_revoked,
 }
 
 
-def step(state: Resolution | None, said: MeetingEntry) -> Resolution:
+def apply_resolution_entry(state: Resolution | None, said: MeetingEntry) -> Resolution:
     """Return a resolution's state after one more entry, refusing an entry that the rules forbid."""
     move = _STEPS.get(said.verb)
     if move is None:
@@ -246,9 +246,9 @@ def step(state: Resolution | None, said: MeetingEntry) -> Resolution:
     return move(state, said)
 
 
-def fold(entries: Iterable[MeetingEntry]) -> Resolution | None:
+def compute_resolution_state(entries: Iterable[MeetingEntry]) -> Resolution | None:
     """Compute a resolution's state from its entries; None if there are none."""
     state: Resolution | None = None
     for said in entries:
-        state = step(state, said)
+        state = apply_resolution_entry(state, said)
     return state

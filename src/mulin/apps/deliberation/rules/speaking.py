@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules.asking import moment, speaking
+from mulin.apps.deliberation.rules.asking import get_act_time, require_may_debate
 from mulin.apps.deliberation.rules.state import Room, Speech
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
@@ -15,10 +15,10 @@ from mulin.core.refusals import require
 
 SIDES = frozenset({"for", "against", "ask"})
 OPPOSITE = {"for": "against", "against": "for"}
-LONGEST = 24 * 3600
+MAX_SPEECH_SECONDS = 24 * 3600
 
 
-def had(room: Room, item: int, motion: str) -> Counter[str]:
+def count_speeches_by_seat(room: Room, item: int, motion: str) -> Counter[str]:
     """Count each attendee's speeches on an agenda item while the given motion was pending."""
     return Counter(
         speech.seat
@@ -27,14 +27,14 @@ def had(room: Room, item: int, motion: str) -> Counter[str]:
     )
 
 
-def order(room: Room, item: int, procedure: Procedure | None) -> list[str]:
+def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> list[str]:
     """Return the pending requests for the floor in speaking order.
 
     Each position is chosen as if the speakers before it had already spoken.
     """
     motion = room.find_pending_motion(item)
-    spoken, waiting, found = had(room, item, motion), room.list_floor_requests(item), []
-    last = _last_side(room, item, motion)
+    spoken, waiting, found = count_speeches_by_seat(room, item, motion), room.list_floor_requests(item), []
+    last = _find_last_speaker_side(room, item, motion)
     alternate = procedure is None or procedure.alternate
     while waiting:
         turn = min(
@@ -52,7 +52,7 @@ def order(room: Room, item: int, procedure: Procedure | None) -> list[str]:
     return found
 
 
-def _last_side(room: Room, item: int, motion: str) -> str:
+def _find_last_speaker_side(room: Room, item: int, motion: str) -> str:
     spoken = [
         speech
         for speech in room.speeches.values()
@@ -61,7 +61,7 @@ def _last_side(room: Room, item: int, motion: str) -> str:
     return max(spoken, key=lambda speech: speech.spoke_at or speech.asked_at).side if spoken else ""
 
 
-def _within_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
+def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
     procedure = meeting.procedure
     if procedure is None or not procedure.speeches_each:
         return
@@ -78,12 +78,14 @@ def _within_limit(room: Room, meeting: MeetingState, speech: Speech, besides: st
     )
 
 
-def asked(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_floor_requested(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Add an attendee's request for the floor to the speaking queue."""
     fact = said.payload
     require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    speaking(meeting, fact["seat"], moment(said))
-    speech = Speech(fact["item"], fact["seat"], fact["side"], moment(said), room.find_pending_motion(fact["item"]))
+    require_may_debate(meeting, fact["seat"], get_act_time(said))
+    speech = Speech(
+        fact["item"], fact["seat"], fact["side"], get_act_time(said), room.find_pending_motion(fact["item"])
+    )
     require(
         all(
             (room.speeches[name].seat, room.speeches[name].item) != (speech.seat, speech.item)
@@ -91,29 +93,29 @@ def asked(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
         ),
         _("这位已经在排队了。"),
     )
-    _within_limit(room, meeting, speech)
+    _require_within_speech_limit(room, meeting, speech)
     return replace(room, speeches={**room.speeches, fact["act"]: speech})
 
 
-def spoken(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_speech_given(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
-    fact, at = said.payload, moment(said)
+    fact, at = said.payload, get_act_time(said)
     require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    require(0 <= fact["seconds"] <= LONGEST, _("说话的时间不对。"))
-    speaking(meeting, fact["seat"], at)
+    require(0 <= fact["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
+    require_may_debate(meeting, fact["seat"], at)
     name = fact["speech"] or fact["act"]
     waiting = room.speeches.get(name)
     if fact["speech"]:
         require(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
     speech = waiting or Speech(fact["item"], fact["seat"], fact["side"], at, room.find_pending_motion(fact["item"]))
     require((speech.item, speech.seat) == (fact["item"], fact["seat"]), _("排队的不是这位，或者不是这个议题。"))
-    _within_limit(room, meeting, speech, besides=name)
+    _require_within_speech_limit(room, meeting, speech, besides=name)
     gist = fact["gist"]["sealed"] if fact["gist"] else ""
     after = replace(speech, side=fact["side"], state="spoken", spoke_at=at, seconds=fact["seconds"], gist=gist)
     return replace(room, speeches={**room.speeches, name: after})
 
 
-def waived(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_floor_request_withdrawn(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
     """Mark a request for the floor as withdrawn."""
     name = said.payload["speech"]
     speech = room.speeches.get(name)
@@ -122,7 +124,7 @@ def waived(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
     return replace(room, speeches={**room.speeches, name: replace(speech, state="waived")})
 
 
-def left_waiting(room: Room, meeting: MeetingState) -> list[str]:
+def list_stale_floor_requests(room: Room, meeting: MeetingState) -> list[str]:
     """Return the requests for the floor that were still pending when a sitting broke off."""
     broken = {one.sitting for one in meeting.broken}
     return [
@@ -132,7 +134,7 @@ def left_waiting(room: Room, meeting: MeetingState) -> list[str]:
     ]
 
 
-def cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
+def apply_queue_cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
     """Withdraw the floor requests left from a broken-off sitting, which would block every later vote."""
-    down = {name: replace(room.speeches[name], state="waived") for name in left_waiting(room, meeting)}
+    down = {name: replace(room.speeches[name], state="waived") for name in list_stale_floor_requests(room, meeting)}
     return replace(room, speeches={**room.speeches, **down})

@@ -11,7 +11,7 @@ from mulin.core.meetings.rules.tally import ChannelCount
 OPEN = frozenset({"moved", "closed"})
 DECIDED = frozenset({"passed", "failed"})
 VOID, STRUCK = "void", "struck"
-Slip = tuple[int, ...] | str  # the numbers ticked on it; or void; or struck, because it was typed twice
+OptionBallot = tuple[int, ...] | str  # the numbers ticked on it; or void; or struck, because it was typed twice
 
 
 @dataclass(frozen=True)
@@ -105,7 +105,7 @@ class Appraisal:
 
 
 @dataclass(frozen=True)
-class Ticking:
+class OptionPoll:
     """A poll on spending options: budget and costs in fen, the time listed, and at most `voters` ballots."""
 
     money: int
@@ -113,7 +113,7 @@ class Ticking:
     most: int  # ticks on a slip; 0 for any number
     at: datetime
     voters: int
-    slips: tuple[Slip, ...] = ()
+    slips: tuple[OptionBallot, ...] = ()
 
     @property
     def returned(self) -> int:
@@ -132,7 +132,7 @@ class Room:
     remarks: Mapping[str, Remark] = field(default_factory=dict)
     appraisals: Mapping[str, Appraisal] = field(default_factory=dict)
     series: str = ""
-    tickings: Mapping[int, Ticking] = field(default_factory=dict)  # by item
+    tickings: Mapping[int, OptionPoll] = field(default_factory=dict)  # by item
 
     def find_pending_motion(self, item: int) -> str:
         """Return the uuid of an agenda item's undecided main motion, or ""."""

@@ -12,27 +12,27 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules import counting
-from mulin.apps.deliberation.rules.asking import moment, on_item
-from mulin.apps.deliberation.rules.motions import votable
-from mulin.apps.deliberation.rules.state import STRUCK, VOID, Room, Slip, Ticking
+from mulin.apps.deliberation.rules.asking import get_act_time, require_agenda_item
+from mulin.apps.deliberation.rules.motions import require_votable_item
+from mulin.apps.deliberation.rules.state import STRUCK, VOID, OptionBallot, OptionPoll, Room
 from mulin.core import costs, typed
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import Refusal, require
 from mulin.engines import budget
 
-WORDS: dict[str, Slip] = {
+SPECIAL_BALLOT_WORDS: dict[str, OptionBallot] = {
     **dict.fromkeys(("0", "空", "空白", "blank"), ()),
     **dict.fromkeys(("x", "×", "废", "废票", "void"), VOID),
     **dict.fromkeys(("删", "删掉", "remove"), STRUCK),
 }
 
 
-def read_slip(line: str, top: int) -> Slip:
+def parse_option_ballot(line: str, top: int) -> OptionBallot:
     """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
     spaced = re.sub("[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]", r" \g<0> ", line)
     text = typed.normalize_input(spaced).lower()
-    if text in WORDS:
-        return WORDS[text]
+    if text in SPECIAL_BALLOT_WORDS:
+        return SPECIAL_BALLOT_WORDS[text]
     pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
     if top < 10:
         pieces = [one for piece in pieces for one in (piece if piece.isdecimal() else [piece])]
@@ -44,7 +44,7 @@ def read_slip(line: str, top: int) -> Slip:
     return tuple(sorted(map(int, numbers)))
 
 
-def of(room: Room, item: int) -> Ticking:
+def get_option_poll(room: Room, item: int) -> OptionPoll:
     """Return an agenda item's poll on spending options, refusing if it has none."""
     found = room.tickings.get(item)
     if found is None:
@@ -52,15 +52,15 @@ def of(room: Room, item: int) -> Ticking:
     return found
 
 
-def _open(meeting: MeetingState, said: MeetingEntry) -> int:
+def _require_open_item(meeting: MeetingState, said: MeetingEntry) -> int:
     item: int = said.payload["item"]
-    on_item(meeting, item)
+    require_agenda_item(meeting, item)
     require(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
-    votable(meeting, item, moment(said))
+    require_votable_item(meeting, item, get_act_time(said))
     return item
 
 
-def _slip(ticking: Ticking, plain: Any) -> Slip:
+def _clean_option_ballot(ticking: OptionPoll, plain: Any) -> OptionBallot:
     if plain in (VOID, STRUCK):
         return str(plain)
     facts = {"typed": " ".join(map(str, plain)), "most": ticking.most}
@@ -73,12 +73,12 @@ def _slip(ticking: Ticking, plain: Any) -> Slip:
     return tuple(plain)
 
 
-def _with(room: Room, meeting: MeetingState, said: MeetingEntry, ticking: Ticking) -> Room:
+def _store_option_poll(room: Room, meeting: MeetingState, said: MeetingEntry, ticking: OptionPoll) -> Room:
     """Store a poll, refusing more ballots than voters; voters who left since the options were listed still count."""
     item = said.payload["item"]
-    before = of(room, item)
-    require(before.at <= moment(said), _("选项后来重新列过，这张单子是原来的，不算。"))
-    voters = max(before.voters, counting.headcount(meeting, item, moment(said)).counted)
+    before = get_option_poll(room, item)
+    require(before.at <= get_act_time(said), _("选项后来重新列过，这张单子是原来的，不算。"))
+    voters = max(before.voters, counting.compute_item_headcount(meeting, item, get_act_time(said)).counted)
     require(
         ticking.returned <= voters,
         _("这样就有 %(n)s 张单子，多于能投票的 %(voters)s 位，没有记。请对一对是不是录重了。")
@@ -87,9 +87,9 @@ def _with(room: Room, meeting: MeetingState, said: MeetingEntry, ticking: Tickin
     return replace(room, tickings={**room.tickings, item: replace(ticking, voters=voters)})
 
 
-def listed(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_options_listed(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Start a poll with a budget and options; replacing a poll that has ballots requires `anew`."""
-    fact, item = said.payload, _open(meeting, said)
+    fact, item = said.payload, _require_open_item(meeting, said)
     options = [(name, cost) for name, cost in fact["options"]]
     costs.validate_costed_options(options, fact["money"])
     require(0 <= fact["most"] <= len(options), _("最多选几个，不能比选项还多。"))
@@ -97,29 +97,33 @@ def listed(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     require(
         fact["anew"] or not (before and before.returned), _("已经录了单子。要重新列，请勾上“录过的单子不算，重新勾”。")
     )
-    voters = counting.headcount(meeting, item, moment(said)).counted
-    ticking = Ticking(fact["money"], tuple(options), fact["most"], moment(said), voters)
+    voters = counting.compute_item_headcount(meeting, item, get_act_time(said)).counted
+    ticking = OptionPoll(fact["money"], tuple(options), fact["most"], get_act_time(said), voters)
     return replace(room, tickings={**room.tickings, item: ticking})
 
 
-def typed_in(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_option_ballots_entered(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Append ballots to a poll on spending options; each gets the next number."""
-    ticking = of(room, _open(meeting, said))
-    slips = [_slip(ticking, plain) for plain in said.payload["slips"]]
+    ticking = get_option_poll(room, _require_open_item(meeting, said))
+    slips = [_clean_option_ballot(ticking, plain) for plain in said.payload["slips"]]
     require(slips, _("还没有写勾了哪几项。"))
     require(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
-    return _with(room, meeting, said, replace(ticking, slips=(*ticking.slips, *slips)))
+    return _store_option_poll(room, meeting, said, replace(ticking, slips=(*ticking.slips, *slips)))
 
 
-def corrected(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_option_ballot_corrected(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
-    ticking, number = of(room, _open(meeting, said)), said.payload["slip"]
+    ticking, number = get_option_poll(room, _require_open_item(meeting, said)), said.payload["slip"]
     require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
-    slips = (*ticking.slips[: number - 1], _slip(ticking, said.payload["ticks"]), *ticking.slips[number:])
-    return _with(room, meeting, said, replace(ticking, slips=slips))
+    slips = (
+        *ticking.slips[: number - 1],
+        _clean_option_ballot(ticking, said.payload["ticks"]),
+        *ticking.slips[number:],
+    )
+    return _store_option_poll(room, meeting, said, replace(ticking, slips=slips))
 
 
-def outcome(ticking: Ticking) -> budget.Outcome:
+def compute_poll_outcome(ticking: OptionPoll) -> budget.Outcome:
     """Compute which options the budget pays for under the ballots so far, most ticks first."""
     prices = {str(number): cost for number, (_name, cost) in enumerate(ticking.options, 1)}
     ballots = [map(str, slip) for slip in ticking.slips if not isinstance(slip, str)]

@@ -5,15 +5,15 @@ from __future__ import annotations
 from django.http import Http404, HttpResponse
 
 from mulin.apps.deliberation.queries import calendar as queries
-from mulin.apps.deliberation.views.meetings import meeting_of
+from mulin.apps.deliberation.views.meetings import get_meeting_or_404
 from mulin.core.calendar_feed import serve_calendar_feed
 from mulin.core.pages import Request, declare_page_access
 
 
 @declare_page_access(everybody=True, program=True)
-def event(request: Request, number: str) -> HttpResponse:
+def download_meeting_ics(request: Request, number: str) -> HttpResponse:
     """Return one meeting as an iCalendar file."""
-    row = meeting_of(request, number)
+    row = get_meeting_or_404(request, number)
     if row.starts_at is None:
         raise Http404
     return serve_calendar_feed(request, [queries.build_feed_event(row)], title=row.title, file=f"{number}.ics")

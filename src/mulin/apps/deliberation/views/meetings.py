@@ -9,9 +9,9 @@ from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.safestring import SafeString
 
-from mulin.apps.deliberation.paper.minutes import standing
-from mulin.apps.deliberation.queries.meeting import record, shown
-from mulin.apps.deliberation.rules.minutes import read
+from mulin.apps.deliberation.paper.minutes import describe_minutes_status
+from mulin.apps.deliberation.queries.meeting import build_meeting_page, load_meeting_record
+from mulin.apps.deliberation.rules.minutes import parse_minutes
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings import queries
@@ -22,17 +22,17 @@ from mulin.core.places.queries import list_communities
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.submit import get_form_status_code
 
-ROWS = 20
+PAGE_SIZE = 20
 
 
-def meeting_of(request: Request, number: str) -> Meeting:
+def get_meeting_or_404(request: Request, number: str) -> Meeting:
     """Return the meeting with this number if the viewer may read it."""
     rows = Meeting.objects.select_related("thread", "place", "convenor")
     return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
-def meetings(request: Request) -> HttpResponse:
+def list_public_meetings(request: Request) -> HttpResponse:
     """List all meetings, upcoming ones first."""
     state, within = request.GET.get("state", ""), request.GET.get("place", "")
     places = list(list_communities())
@@ -42,7 +42,7 @@ def meetings(request: Request) -> HttpResponse:
         within=within if within in {place.path for place in places} else "",
     )
     context = {
-        "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),
+        "page": Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page")),
         "states": Meeting.State.choices,
         "places": places,
         "state": state,
@@ -52,9 +52,9 @@ def meetings(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True, post=True)
-def meeting(request: Request, number: str) -> HttpResponse:
+def show_public_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's public summary and the ways to take part in it."""
-    row, now = meeting_of(request, number), timezone.now()
+    row, now = get_meeting_or_404(request, number), timezone.now()
     to_come = row.state == Meeting.State.NOTICED and row.starts_at is not None and row.starts_at > now
     follow = handle_follow_form(request, row.thread, going_on=to_come)
     if follow.done:
@@ -64,7 +64,7 @@ def meeting(request: Request, number: str) -> HttpResponse:
     def draw() -> SafeString:
         context = {
             "meeting": row,
-            "page": shown(record(row), ANONYMOUS, now=now),
+            "page": build_meeting_page(load_meeting_record(row), ANONYMOUS, now=now),
             "to_come": to_come,
             "over": row.state in queries.HELD_STATES,
             "now": now,
@@ -82,9 +82,9 @@ def meeting(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def minutes(request: Request, number: str) -> HttpResponse:
+def show_meeting_minutes(request: Request, number: str) -> HttpResponse:
     """Show the posted minutes with objections, added notes and the means to verify them."""
-    row = meeting_of(request, number)
+    row = get_meeting_or_404(request, number)
     state = queries.load_meeting_state(row)
     text = row.minutes.order_by("-version").first()
     if text is None and not row.summary:
@@ -95,8 +95,8 @@ def minutes(request: Request, number: str) -> HttpResponse:
         "meeting": row,
         "state": state,
         "minutes": text,
-        "standing": standing(state),
-        "text": read(text.text if text else row.summary),
+        "standing": describe_minutes_status(state),
+        "text": parse_minutes(text.text if text else row.summary),
         "objections": objections,
     }
     return render(request, "deliberation/minutes.html", context)

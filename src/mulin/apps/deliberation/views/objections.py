@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.forms.objections import CounterObjectionForm, OwnObjectionForm, VisitorObjectionForm
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
-from mulin.apps.deliberation.views.resolutions import resolution_of
+from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.access import limits, person_lookup
 from mulin.core.language import format_short_date
@@ -25,23 +25,23 @@ from mulin.core.refusals import Refusal
 from mulin.core.submit import INVALID_FORM_STATUS
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
-A_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
+MAX_OBJECTIONS_PER_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
 
 
 @declare_page_access(everybody=True, post=True)
-def object_to(request: Request, number: str) -> HttpResponse:
+def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     """Show and process the form for objecting to a resolution; a local worker fills it in for somebody else."""
-    row, by, now = resolution_of(request, number), request.viewer, timezone.now()
+    row, by, now = get_resolution_or_404(request, number), request.viewer, timezone.now()
     worker = by.can("voice.record", row.place_path)
     kind = CounterObjectionForm if worker else OwnObjectionForm if by.person else VisitorObjectionForm
 
     def act(form: OwnObjectionForm) -> None:
         data, sender = form.cleaned_data, by.ref or limits.get_client_ip(request)
         if not worker and not limits.consume_attempt(
-            f"object:{sender}", limit=A_DAY, window=timedelta(days=1), now=now
+            f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
         ):
             raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
-        made = actions.object_to(
+        made = actions.object_to_resolution(
             number=number,
             text=data["text"],
             channel=data.get("channel", ResolutionObjection.Channel.WEB.value),

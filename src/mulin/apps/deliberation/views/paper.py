@@ -18,11 +18,11 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.paper import after, before, room
-from mulin.apps.deliberation.paper.frame import Frame, frame
-from mulin.apps.deliberation.paper.minutes import minutes
-from mulin.apps.deliberation.queries.meeting import Shown, record, shown
+from mulin.apps.deliberation.paper.frame import MeetingLetterhead, build_meeting_letterhead
+from mulin.apps.deliberation.paper.minutes import build_minutes_printout
+from mulin.apps.deliberation.queries.meeting import MeetingPage, build_meeting_page, load_meeting_record
 from mulin.apps.deliberation.rules.state import OPEN
-from mulin.apps.deliberation.views.meetings import meeting_of
+from mulin.apps.deliberation.views.meetings import get_meeting_or_404
 from mulin.core import gate
 from mulin.core.access import qr
 from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids, render_printout
@@ -36,15 +36,15 @@ from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
-MOST = 200  # slips or ballots in one run
+MAX_COPIES = 200  # slips or ballots in one run
 
 
 @dataclass(frozen=True)
-class Asked:
+class PrintoutRequest:
     """The input for a meeting's printout: the meeting as the viewer may read it, and the query string."""
 
-    page: Shown
-    frame: Frame
+    page: MeetingPage
+    frame: MeetingLetterhead
     viewer: Viewer
     now: datetime
     query: Any
@@ -52,7 +52,7 @@ class Asked:
     def get_copy_count(self, usual: int) -> int:
         """Return the number of copies in the query string, within limits, or `usual` if it is not a number."""
         text = self.query.get("n", "")
-        return min(max(int(text), 1), MOST) if text.isascii() and text.isdecimal() and len(text) < 6 else usual
+        return min(max(int(text), 1), MAX_COPIES) if text.isascii() and text.isdecimal() and len(text) < 6 else usual
 
     def voters(self) -> int:
         """Return the number of voters present or, if there are none, the number entitled to attend."""
@@ -79,89 +79,103 @@ class Asked:
         return found[0]
 
 
-Made = typeset.Piece | Sequence[typeset.Piece]
+PrintoutPieces = typeset.Piece | Sequence[typeset.Piece]
 
 
 @dataclass(frozen=True)
-class Paper:
+class MeetingPrintoutType:
     """A kind of meeting printout: its title, sheet type and builder; `kept` restricts it to staff."""
 
     title: str | Promise
     kind: Name
-    make: Callable[[Asked], Made]
+    make: Callable[[PrintoutRequest], PrintoutPieces]
     kept: bool = False
-    discloses: Callable[[Asked], Disclosure] = lambda _asked: NOBODY  # the others print what the public page shows
+    discloses: Callable[[PrintoutRequest], Disclosure] = lambda _asked: (
+        NOBODY
+    )  # the others print what the public page shows
 
 
-def _notice(asked: Asked) -> Made:
+def _build_requested_notice(asked: PrintoutRequest) -> PrintoutPieces:
     paper = "A3" if asked.query.get("paper") == "A3" else "A4"
-    return before.notice(asked.page, asked.frame, paper=paper)  # type: ignore[arg-type]
+    return before.build_meeting_notice(asked.page, asked.frame, paper=paper)  # type: ignore[arg-type]
 
 
-def _minutes(asked: Asked) -> Made:
+def _build_latest_minutes(asked: PrintoutRequest) -> PrintoutPieces:
     meeting = asked.page.meeting
     row = meeting.minutes.order_by("-version").first()
     if row is None and not meeting.summary:
         raise Http404
-    return minutes(meeting, asked.page.state, row.text if row else meeting.summary, asked.frame)
+    return build_minutes_printout(meeting, asked.page.state, row.text if row else meeting.summary, asked.frame)
 
 
-def _options(asked: Asked) -> Made:
+def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
     """Build option ballots for the agenda item in the query string, else for the last item with options."""
     lists = {str(topic.order): topic.ticked for topic in asked.page.topics if topic.ticked}
     if not lists:
         raise Http404
     ticked = lists.get(asked.query.get("item"), [*lists.values()][-1])
-    return room.options(asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MOST, asked.voters() or 24)))
+    return room.build_option_ballots(
+        asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MAX_COPIES, asked.voters() or 24))
+    )
 
 
-def _on_roll(asked: Asked) -> Disclosure:
+def _build_sign_in_sheet_disclosure(asked: PrintoutRequest) -> Disclosure:
     people = iter_column_uuids(list_visible_roll(asked.page.meeting, asked.viewer), "person__uuid")
     return Disclosure(people, "name", gettext_noop("打印会议签到表"))
 
 
-PAPERS: dict[str, Paper] = {
-    "notice": Paper(_("通知"), "poster", _notice),
-    "agenda": Paper(_("议程和材料"), "record", lambda asked: before.agenda(asked.page, asked.frame)),
-    "sign-in": Paper(
+PAPERS: dict[str, MeetingPrintoutType] = {
+    "notice": MeetingPrintoutType(_("通知"), "poster", _build_requested_notice),
+    "agenda": MeetingPrintoutType(
+        _("议程和材料"), "record", lambda asked: before.build_agenda_printout(asked.page, asked.frame)
+    ),
+    "sign-in": MeetingPrintoutType(
         _("签到表"),
         "list",
-        lambda asked: before.sign_in(
+        lambda asked: before.build_sign_in_sheet(
             asked.page, asked.frame, list(list_visible_roll(asked.page.meeting, asked.viewer))
         ),
         kept=True,
-        discloses=_on_roll,
+        discloses=_build_sign_in_sheet_disclosure,
     ),
-    "slips": Paper(
+    "slips": MeetingPrintoutType(
         _("发言条"),
         "small_form",
-        lambda asked: room.slips(asked.page, asked.frame, count=asked.get_copy_count(12)),
+        lambda asked: room.build_speaking_request_forms(asked.page, asked.frame, count=asked.get_copy_count(12)),
         kept=True,
     ),
-    "ballots": Paper(
+    "ballots": MeetingPrintoutType(
         _("表决票"),
         "ballot",
-        lambda asked: room.ballots(
+        lambda asked: room.build_motion_ballots(
             asked.page, asked.frame, asked.motion(), count=asked.get_copy_count(asked.voters() or 24)
         ),
         kept=True,
     ),
-    "tally": Paper(_("计票单"), "record", lambda asked: room.tally(asked.page, asked.frame, asked.motion()), kept=True),
-    "options": Paper(_("勾的单子"), "large_print", _options, kept=True),
-    "result": Paper(_("结果"), "poster", lambda asked: after.result(asked.page, asked.frame)),
-    "objections": Paper(
+    "tally": MeetingPrintoutType(
+        _("计票单"), "record", lambda asked: room.build_tally_sheet(asked.page, asked.frame, asked.motion()), kept=True
+    ),
+    "options": MeetingPrintoutType(_("勾的单子"), "large_print", _build_requested_option_ballots, kept=True),
+    "result": MeetingPrintoutType(
+        _("结果"), "poster", lambda asked: after.build_meeting_result_poster(asked.page, asked.frame)
+    ),
+    "objections": MeetingPrintoutType(
         _("异议条"),
         "small_form",
-        lambda asked: after.objection_slips(asked.page, asked.frame, count=asked.get_copy_count(4)),
+        lambda asked: after.build_objection_forms(asked.page, asked.frame, count=asked.get_copy_count(4)),
     ),
-    "promises": Paper(_("答应的和做到的"), "poster", lambda asked: after.promises(asked.page, asked.frame)),
-    "minutes": Paper(_("会议纪要"), "record", _minutes),
+    "promises": MeetingPrintoutType(
+        _("答应的和做到的"), "poster", lambda asked: after.build_commitments_poster(asked.page, asked.frame)
+    ),
+    "minutes": MeetingPrintoutType(_("会议纪要"), "record", _build_latest_minutes),
 }
 
 
-def _made(request: Request, number: str, name: str, now: datetime) -> tuple[Paper, Made, str, Disclosure]:
+def _prepare_printout(
+    request: Request, number: str, name: str, now: datetime
+) -> tuple[MeetingPrintoutType, PrintoutPieces, str, Disclosure]:
     """Return a printout's type, content, place path and the people it names, checking the viewer's access."""
-    paper, row = PAPERS.get(name), meeting_of(request, number)
+    paper, row = PAPERS.get(name), get_meeting_or_404(request, number)
     if paper is None:
         raise Http404
     viewer = request.viewer
@@ -169,16 +183,18 @@ def _made(request: Request, number: str, name: str, now: datetime) -> tuple[Pape
         gate.require_permission(viewer, "keep", row)
     day = find_latest_sealed_day()
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
-    around = frame(row, link=link, day=to_local_date(now), day_code=day.code if day else "")
-    asked = Asked(shown(record(row), viewer, now=now, alone=True), around, viewer, now, request.GET)
+    around = build_meeting_letterhead(row, link=link, day=to_local_date(now), day_code=day.code if day else "")
+    asked = PrintoutRequest(
+        build_meeting_page(load_meeting_record(row), viewer, now=now, alone=True), around, viewer, now, request.GET
+    )
     return paper, paper.make(asked), row.thread.place_path, paper.discloses(asked)
 
 
 @declare_page_access(everybody=True)
-def paper(request: Request, number: str, name: str) -> HttpResponse:
+def show_meeting_printout(request: Request, number: str, name: str) -> HttpResponse:
     """Show a meeting's printout as a web page for printing from any browser."""
-    kind, made, _whose, discloses = _made(request, number, name, timezone.now())
-    pieces = [_on_screen(piece) for piece in (made if isinstance(made, Sequence) else [made])]
+    kind, made, _whose, discloses = _prepare_printout(request, number, name, timezone.now())
+    pieces = [_build_html_print_context(piece) for piece in (made if isinstance(made, Sequence) else [made])]
     return render_printout(
         request,
         "deliberation/paper.html",
@@ -187,7 +203,7 @@ def paper(request: Request, number: str, name: str) -> HttpResponse:
     )
 
 
-def _on_screen(piece: typeset.Piece) -> dict[str, Any]:
+def _build_html_print_context(piece: typeset.Piece) -> dict[str, Any]:
     """Return a printout's content as a template context, so that the browser lays it out instead of Typst."""
     content = piece.content()
     drawn = qr.render_qr_svg(piece.link, str(_("二维码"))) if content.get("qr") else ""  # type: ignore[attr-defined]
@@ -195,8 +211,8 @@ def _on_screen(piece: typeset.Piece) -> dict[str, Any]:
 
 
 @declare_page_access(everybody=True)
-def paper_pdf(request: Request, number: str, name: str) -> HttpResponse:
+def download_meeting_printout(request: Request, number: str, name: str) -> HttpResponse:
     """Return a meeting's printout as PDF, or redirect to the printable page if the server has no Chinese font."""
-    kind, made, whose, discloses = _made(request, number, name, timezone.now())
+    kind, made, whose, discloses = _prepare_printout(request, number, name, timezone.now())
     answer = render_pdf_response(kind.kind, made, file=f"{number}-{name}", place_path=whose, discloses=discloses)
     return answer if answer.status_code == HTTPStatus.OK else redirect("deliberation:paper", number, name)

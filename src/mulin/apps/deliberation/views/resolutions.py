@@ -13,28 +13,28 @@ from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_communities
 
-ROWS = 20
+PAGE_SIZE = 20
 
 
-def resolution_of(request: Request, number: str) -> Resolution:
+def get_resolution_or_404(request: Request, number: str) -> Resolution:
     """Return the resolution with this number if the viewer may read it."""
-    rows = Resolution.objects.select_related(*queries.WHOLE)
+    rows = Resolution.objects.select_related(*queries.RESOLUTION_RELATIONS)
     return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
-def resolutions(request: Request) -> HttpResponse:
+def list_public_resolutions(request: Request) -> HttpResponse:
     """List all resolutions, latest first."""
     now, places = timezone.now(), list(list_communities())
     state, within = request.GET.get("state", ""), request.GET.get("place", "")
-    rows = queries.resolutions(
+    rows = queries.list_visible_resolutions(
         request.viewer,
         now=now,
         state=state if state in {*Resolution.State.values, queries.LATE} else "",
         within=within if within in {place.path for place in places} else "",
     )
     context = {
-        "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),
+        "page": Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page")),
         "states": Resolution.State.choices,
         "places": places,
         "state": state,
@@ -45,11 +45,11 @@ def resolutions(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def resolution(request: Request, number: str) -> HttpResponse:
+def show_public_resolution(request: Request, number: str) -> HttpResponse:
     """Show a resolution's public page."""
-    row, viewer = resolution_of(request, number), request.viewer
+    row, viewer = get_resolution_or_404(request, number), request.viewer
     context = {
-        "page": queries.shown(row, viewer, now=timezone.now()),
+        "page": queries.build_resolution_page(row, viewer, now=timezone.now()),
         "may_keep": gate.has_permission(viewer, "keep", row),
     }
     return render(request, "deliberation/resolution.html", context)

@@ -1,6 +1,6 @@
 """Writing diary entries, recording how their issues were resolved, and creating voices from them.
 
-Only `draw` and `report` write a register entry: the diary is private and erasable, it has no thread, and
+Only `create_voice_from_entry` and `save_note_as_voice` write a register entry: the diary is private and erasable, it has no thread, and
 a public line saying when a worker wrote about whom would expose both. A voice created from it is like any
 other, and is in the register.
 """
@@ -18,17 +18,17 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.diary import rules
-from mulin.apps.diary.actions.recordings import keep_recording
+from mulin.apps.diary.actions.recordings import store_diary_recording
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryPhoto, DiaryRecording, DiaryThing, DiaryVoice, Way
 from mulin.apps.diary.search import DIARY
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.whereabouts import NOWHERE, Where, written
-from mulin.apps.voice.models import Channel, Kind, Voice
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.whereabouts import NOWHERE, ProblemLocation, parse_problem_location
+from mulin.apps.voice.models import Channel, Voice, VoiceKind
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
-from mulin.apps.voice.rules.words import ALOUD
+from mulin.apps.voice.rules.words import RECORDING_PLACEHOLDER
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
@@ -44,7 +44,7 @@ from mulin.core.refusals import Refusal
 
 
 @dataclass(frozen=True)
-class Settled:
+class Resolution:
     """How an issue was resolved, with or by whom, and by when; an empty `what` means the whole entry."""
 
     way: str
@@ -54,7 +54,7 @@ class Settled:
 
 
 @dataclass(frozen=True)
-class Note:
+class DiaryInput:
     """The content of a diary entry; `replaces` are the times of the earlier versions that its writer had seen."""
 
     text: str
@@ -63,29 +63,29 @@ class Note:
     written_at: datetime
     door: str = ""
     follow_on: date | None = None
-    settled: Settled | None = None
+    settled: Resolution | None = None
     replaces: tuple[datetime, ...] = ()
     uuid: UUID = field(default_factory=uuid4)
     photos: tuple[bytes, ...] = ()
     recording: ValidatedRecording | None = None
 
 
-def write(*, note: Note, by: Viewer, now: datetime) -> DiaryEntry:
+def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEntry:
     """Store a diary entry; sending the same uuid again stores nothing twice.
 
     A different text under the same uuid (a draft edited after it was sent, or kept on two devices) replaces
     the version it was written over, within the first day. A stored version that the writer had not seen is
     never overwritten: the new text becomes an addition instead. Writes no register entry.
     """
-    typed = note.text.strip() or (ALOUD if note.recording else "")
-    text = rules.clean(typed) if typed or not note.photos else ""
+    typed = note.text.strip() or (RECORDING_PLACEHOLDER if note.recording else "")
+    text = rules.clean_entry_text(typed) if typed or not note.photos else ""
     pictures = _clean_photos(note.photos)
-    rules.check_heard(note.heard_at, now)
+    rules.validate_heard_time(note.heard_at, now)
     if note.settled:
-        rules.check_way(note.settled.way, note.settled.whom, note.settled.due_on)
+        rules.validate_resolution(note.settled.way, note.settled.whom, note.settled.due_on)
     if not by.can("voice.record", note.community.path):
         raise Http404
-    door, place = _where(note.community, note.door, text)
+    door, place = _resolve_address(note.community, note.door, text)
     with transaction.atomic():
         try:
             with transaction.atomic():
@@ -97,18 +97,18 @@ def write(*, note: Note, by: Viewer, now: datetime) -> DiaryEntry:
                     place=place,
                     heard_at=note.heard_at,
                     written_at=min(note.written_at, now),
-                    versions=" ".join(_versions(note)),
+                    versions=" ".join(_list_version_ids(note)),
                     received_at=now,
                     follow_on=note.follow_on,
                 )
         # The uuid has arrived before; the inner savepoint keeps the outer transaction usable.
         except IntegrityError:
-            return _again(note, text, by=by, now=now)
+            return _merge_resent_entry(note, text, by=by, now=now)
         DiaryPhoto.objects.bulk_create(DiaryPhoto(entry=entry, picture=picture) for picture in pictures)
         if note.recording:
-            keep_recording(entry, note.recording, now)
+            store_diary_recording(entry, note.recording, now)
         if note.settled:
-            _settle(entry, note.settled, now)
+            _create_resolution(entry, note.settled, now)
         search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
@@ -120,7 +120,7 @@ def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
     return [picture for picture, *_rest in cleaned]
 
 
-def _where(community: Place, door: str, text: str) -> tuple[str, Place]:
+def _resolve_address(community: Place, door: str, text: str) -> tuple[str, Place]:
     """Return the address as typed, and its place if known; a private note never creates a place.
 
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
@@ -131,7 +131,7 @@ def _where(community: Place, door: str, text: str) -> tuple[str, Place]:
     return typed or (begins if place else ""), place or community
 
 
-def _settle(entry: DiaryEntry, settled: Settled, now: datetime) -> DiaryThing:
+def _create_resolution(entry: DiaryEntry, settled: Resolution, now: datetime) -> DiaryThing:
     return DiaryThing.objects.create(
         entry=entry,
         way=settled.way,
@@ -143,13 +143,13 @@ def _settle(entry: DiaryEntry, settled: Settled, now: datetime) -> DiaryThing:
     )
 
 
-def _again(note: Note, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
-    entry = take(note.uuid, by=by)
-    known, mine = entry.versions.split() or [rules.moment(entry.written_at)], _versions(note)
+def _merge_resent_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
+    entry = lock_own_entry(note.uuid, by=by)
+    known, mine = entry.versions.split() or [rules.format_version_id(entry.written_at)], _list_version_ids(note)
     if mine[-1] in known:
         return entry
-    if known[-1] in mine and rules.may_change(entry.received_at, now):
-        entry.text, (entry.door, entry.place) = text, _where(note.community, note.door, text)
+    if known[-1] in mine and rules.can_edit_entry_text(entry.received_at, now):
+        entry.text, (entry.door, entry.place) = text, _resolve_address(note.community, note.door, text)
         entry.heard_at, entry.written_at = note.heard_at, min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*known, *mine]))
     else:
@@ -161,61 +161,63 @@ def _again(note: Note, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
     if (way := note.settled) and not entry.things.filter(
         way=way.way, whom=way.whom.strip(), due_on=way.due_on
     ).exists():
-        _settle(entry, way, now)
+        _create_resolution(entry, way, now)
     search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
 
-def _versions(note: Note) -> list[str]:
-    return [rules.moment(at) for at in (*note.replaces, note.written_at)]
+def _list_version_ids(note: DiaryInput) -> list[str]:
+    return [rules.format_version_id(at) for at in (*note.replaces, note.written_at)]
 
 
-def take(uuid: UUID, *, by: Viewer) -> DiaryEntry:
+def lock_own_entry(uuid: UUID, *, by: Viewer) -> DiaryEntry:
     """Lock one of the actor's own diary entries."""
     entry = lock_row_or_404(DiaryEntry, "place", uuid=uuid)
     gate.require_permission(by, "own", entry)
     return entry
 
 
-def change(
+def update_diary_entry(
     *, uuid: UUID, text: str, community: Place, door: str, heard_at: datetime, by: Viewer, now: datetime, seen: str = ""
 ) -> None:
     """Correct a diary entry's text, address or time within its first day.
 
     `seen` is the digest of the text that the form was opened with. Writes no register entry.
     """
-    kept = rules.clean(text)
-    rules.check_heard(heard_at, now)
+    kept = rules.clean_entry_text(text)
+    rules.validate_heard_time(heard_at, now)
     with transaction.atomic():
-        entry = take(uuid, by=by)
-        if not rules.may_change(entry.received_at, now):
+        entry = lock_own_entry(uuid, by=by)
+        if not rules.can_edit_entry_text(entry.received_at, now):
             raise Refusal(_("过了一天，原来的字不能再改。想到什么，请写在补记里。"))
-        if seen and seen != rules.digest(entry.text):
+        if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("这条刚才在另一台设备上改过，没有存。请打开这一条看看，再改。"))
         before = entry.written_at
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
             record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
         entry.text, entry.heard_at, entry.written_at = kept, heard_at, now
-        entry.versions = " ".join([*(entry.versions.split() or [rules.moment(before)]), rules.moment(now)])
-        entry.door, entry.place = _where(community, door, kept)
+        entry.versions = " ".join(
+            [*(entry.versions.split() or [rules.format_version_id(before)]), rules.format_version_id(now)]
+        )
+        entry.door, entry.place = _resolve_address(community, door, kept)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
         search.refresh_search_index(DIARY, [entry.pk])
 
 
-def add(*, uuid: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> None:
+def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Append a later addition to a diary entry, at any time. Writes no register entry."""
-    kept = rules.clean(text)
+    kept = rules.clean_entry_text(text)
     with transaction.atomic():
-        entry = take(uuid, by=by)
+        entry = lock_own_entry(uuid, by=by)
         if idempotency.claim_form_token(key, now=now) is None:
             DiaryAddition.objects.create(entry=entry, text=kept, at=now)
             search.refresh_search_index(DIARY, [entry.pk])
 
 
-def tag(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Link a diary entry to the people and household it is about, if visible. Writes no register entry."""
     with transaction.atomic():
-        entry = take(uuid, by=by)
+        entry = lock_own_entry(uuid, by=by)
         wanted = set(people)
         found = list(gate.filter_visible(list_current_residents().filter(uuid__in=wanted), by, "read"))
         if len(found) != len(wanted):
@@ -227,20 +229,20 @@ def tag(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: d
         entry.save(update_fields=["household"])
 
 
-def settle(*, uuid: UUID, settled: Settled, by: Viewer, now: datetime, key: str = "") -> None:
+def record_diary_resolution(*, uuid: UUID, settled: Resolution, by: Viewer, now: datetime, key: str = "") -> None:
     """Record how one issue of a diary entry was resolved. Writes no register entry."""
-    rules.check_way(settled.way, settled.whom, settled.due_on)
+    rules.validate_resolution(settled.way, settled.whom, settled.due_on)
     with transaction.atomic():
-        entry = take(uuid, by=by)
+        entry = lock_own_entry(uuid, by=by)
         if idempotency.claim_form_token(key, now=now) is None:
-            _settle(entry, settled, now)
+            _create_resolution(entry, settled, now)
             search.refresh_search_index(DIARY, [entry.pk])
 
 
-def done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime) -> None:
+def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime) -> None:
     """Mark a supervised issue as done or, without `thing`, the entry as followed up. Writes no register entry."""
     with transaction.atomic():
-        entry = take(uuid, by=by)
+        entry = lock_own_entry(uuid, by=by)
         if thing is None:
             entry.followed_at = entry.followed_at or now
             entry.save(update_fields=["followed_at"])
@@ -250,40 +252,40 @@ def done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime) -> None:
             entry.things.filter(uuid=thing, done_at=None).update(done_at=now)
 
 
-def follow(*, uuid: UUID, on: date | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def set_follow_up_date(*, uuid: UUID, on: date | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Set or clear the day on which to follow a diary entry up. Writes no register entry."""
     with transaction.atomic():
-        entry = take(uuid, by=by)
+        entry = lock_own_entry(uuid, by=by)
         entry.follow_on, entry.followed_at = on, None
         entry.save(update_fields=["follow_on", "followed_at"])
 
 
-def draw(
+def create_voice_from_entry(
     *,
     uuid: UUID,
     words: str,
     place: Place,
     person: Person | None,
-    kind: str = Kind.COMPLAINT,
-    where: Where = NOWHERE,
+    kind: str = VoiceKind.COMPLAINT,
+    where: ProblemLocation = NOWHERE,
     with_photos: bool = False,
     with_recording: bool = False,
     by: Viewer,
     now: datetime,
     key: str = "",
-) -> Slip:
+) -> Receipt:
     """Create a voice from a diary entry, with the chosen words and the entry's time.
 
     The diary links to the voice, but the voice not to the diary. The same key creates it only once.
     """
     with transaction.atomic():
-        entry = take(uuid, by=by)
+        entry = lock_own_entry(uuid, by=by)
         recorded = DiaryRecording.objects.filter(entry=entry)
         aloud = recorded.first() if with_recording else None
-        slip = intake.record(
+        slip = intake.record_voice(
             by=by,
             now=now,
-            words="" if words.strip() == ALOUD else words,
+            words="" if words.strip() == RECORDING_PLACEHOLDER else words,
             recording=ValidatedRecording(bytes(aloud.sound), aloud.content_type) if aloud else None,
             channel=Channel.DIARY,
             kind=kind,
@@ -301,15 +303,15 @@ def draw(
     return slip
 
 
-def report(*, note: Note, by: Viewer, now: datetime) -> Voice:
+def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
     """Store a note and record it at once as a voice, with its place, photos and recording; once per uuid."""
-    words = "" if note.recording and not note.text.strip() else rules.clean(note.text)
+    words = "" if note.recording and not note.text.strip() else rules.clean_entry_text(note.text)
     with transaction.atomic():
-        entry = take(write(note=note, by=by, now=now).uuid, by=by)
+        entry = lock_own_entry(save_diary_entry(note=note, by=by, now=now).uuid, by=by)
         if earlier := entry.drawn.select_related("voice__thread").order_by("pk").first():
             return earlier.voice
-        where = written(entry.door, home=entry.place)
-        return draw(
+        where = parse_problem_location(entry.door, home=entry.place)
+        return create_voice_from_entry(
             uuid=entry.uuid,
             words=words,
             place=entry.place,

@@ -20,7 +20,7 @@ from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
 
-def hand_over(*, successor: UUID, by: Viewer, now: datetime) -> None:
+def hand_over_diary(*, successor: UUID, by: Viewer, now: datetime) -> None:
     """Give a colleague read-only access to the actor's diary as it is now, but not to later entries."""
     login = Login.objects.filter(uuid=successor, kind=Login.Kind.STAFF, is_active=True).first()
     if login is None or not by.ref:
@@ -34,7 +34,7 @@ def hand_over(*, successor: UUID, by: Viewer, now: datetime) -> None:
             DiaryHandOver.objects.create(author=by.ref, successor=reader.ref, at=now)
 
 
-def take_back(*, handover: UUID, by: Viewer, now: datetime) -> None:
+def revoke_diary_handover(*, handover: UUID, by: Viewer, now: datetime) -> None:
     """End a colleague's access to the actor's diary."""
     if not DiaryHandOver.objects.filter(uuid=handover, author=by.ref, ended_at=None).update(ended_at=now):
         raise Http404

@@ -16,13 +16,13 @@ from mulin.core.records.sound import ValidatedRecording
 CONVERT = "diary.convert_recording"
 
 
-def keep_recording(entry: DiaryEntry, recording: ValidatedRecording, now: datetime) -> None:
+def store_diary_recording(entry: DiaryEntry, recording: ValidatedRecording, now: datetime) -> None:
     """Store a new diary entry's recording and queue its conversion."""
     row = DiaryRecording.objects.create(entry=entry, sound=recording.data, content_type=recording.content_type)
     jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(row.uuid)})
 
 
-def _convert(work: JobRun) -> None:
+def _run_conversion_job(work: JobRun) -> None:
     rows = DiaryRecording.objects.filter(uuid=work.facts["recording"])
     row = rows.first()
     if row is None or work.cursor.get("converted"):
@@ -34,5 +34,5 @@ def _convert(work: JobRun) -> None:
             rows.update(sound=converted.data, content_type=converted.content_type)
 
 
-def register() -> None:
-    jobs.register(CONVERT, _convert, title=gettext_lazy("转换录音"))
+def register_conversion_job() -> None:
+    jobs.register(CONVERT, _run_conversion_job, title=gettext_lazy("转换录音"))

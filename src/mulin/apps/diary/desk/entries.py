@@ -18,12 +18,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.actions.entries import Note, Settled
+from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.forms import DiaryForm
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.queries import entries as queries
-from mulin.apps.diary.queries.book import books
-from mulin.apps.voice.desk.intake import own_communities
+from mulin.apps.diary.queries.book import list_diary_volumes
+from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.core.gate import Viewer
 from mulin.core.language import format_short_date
 from mulin.core.pages import Request, declare_page_access
@@ -46,15 +46,15 @@ from mulin.core.workbench.list_pages import render_list
 EXCERPT = 120
 
 
-def home_path(viewer: Viewer) -> str:
+def get_default_community_path(viewer: Viewer) -> str:
     """Return the path of the community in which a worker's entries are filed by default."""
     return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
 
 
-def note_of(data: dict[str, Any], now: datetime) -> Note:
+def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
     """Convert the diary form's cleaned data into the input for saving an entry."""
-    settled = Settled(data["way"], whom=data["whom"], due_on=data["due_on"]) if data["way"] else None
-    return Note(
+    settled = Resolution(data["way"], whom=data["whom"], due_on=data["due_on"]) if data["way"] else None
+    return DiaryInput(
         uuid=data["uuid"],
         text=data["text"],
         community=data["community"],
@@ -67,12 +67,12 @@ def note_of(data: dict[str, Any], now: datetime) -> Note:
     )
 
 
-def _link_entry(entry: DiaryEntry, text: str = "") -> Cell:
+def _build_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
     words = truncatechars(text or entry.text, EXCERPT) or _("（只有照片）")
     return Cell(words, href=reverse("diary:entry", args=[entry.uuid]))
 
 
-def _show_handling(today: date, entry: DiaryEntry) -> Cell:
+def _build_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
     tags = []
     for thing in entry.things.all():
         late = not thing.done_at and thing.due_on and thing.due_on < today
@@ -91,18 +91,18 @@ def build_entry_columns(today: date) -> list[Column]:
         return Cell(entry.door or entry.place.title, note=_("、").join(one.name for one in entry.people.all()))
 
     return [
-        Column(_("情况记录"), _link_entry),
+        Column(_("情况记录"), _build_entry_link_cell),
         Column(_("地点 / 居民"), show_place),
         Column(_("时间"), "heard_at", sort="heard_at"),
-        Column(_("处理情况"), partial(_show_handling, today)),
+        Column(_("处理情况"), partial(_build_resolution_cell, today)),
     ]
 
 
-def _filter_ways(rows: QuerySet[DiaryEntry], ways: list[str]) -> QuerySet[DiaryEntry]:
+def _filter_by_resolution(rows: QuerySet[DiaryEntry], ways: list[str]) -> QuerySet[DiaryEntry]:
     return rows.filter(pk__in=DiaryThing.objects.filter(way__in=ways).values("entry"))
 
 
-def _list_views(open_count: int) -> list[ListTab]:
+def _list_diary_tabs(open_count: int) -> list[ListTab]:
     return [
         ListTab(_("全部日记"), reverse("diary:diary")),
         ListTab(_("待跟进"), reverse("diary:due"), open_count),
@@ -111,28 +111,32 @@ def _list_views(open_count: int) -> list[ListTab]:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def diary(request: Request) -> HttpResponse:
+def list_diary_entries(request: Request) -> HttpResponse:
     """List the viewer's diary below the form for a new entry; a diary can be printed but never exported."""
     viewer, now = request.viewer, timezone.now()
-    first = {"community": home_path(viewer), "heard_at": timezone.localtime(now), "uuid": uuids.uuid4()}
-    form = DiaryForm(request.POST or None, communities=own_communities(viewer), initial=first)
+    first = {
+        "community": get_default_community_path(viewer),
+        "heard_at": timezone.localtime(now),
+        "uuid": uuids.uuid4(),
+    }
+    form = DiaryForm(request.POST or None, communities=list_recordable_communities(viewer), initial=first)
     if form.is_valid():
         with refusal_as_form_error(form):
-            actions.write(note=note_of(form.cleaned_data, now), by=viewer, now=now)
+            actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
             messages.success(request, _("已存入日记，只有您自己看得到。"))
             return redirect("diary:diary")
-    today, bound = to_local_date(now), books(viewer)
+    today, bound = to_local_date(now), list_diary_volumes(viewer)
     years = sorted({today.year, *(book.year for book in bound)}, reverse=True)
-    open_count, late = queries.due_count(viewer, today=today)
+    open_count, late = queries.count_open_diary_items(viewer, today=today)
     listing = Listing(
         title=_("民情日记"),
         subtitle=_("只有您自己看得到"),
-        rows=queries.entries(viewer),
-        views=_list_views(open_count),
+        rows=queries.select_diary_entries(viewer),
+        views=_list_diary_tabs(open_count),
         filters=[
             # First, because the search index gives the rows that the other filters narrow.
-            SearchFilter(_("搜索日记"), apply=lambda _rows, words: queries.found(viewer, words)),
-            ChoiceFilter("way", _("处理方式"), Way.choices, apply=_filter_ways),
+            SearchFilter(_("搜索日记"), apply=lambda _rows, words: queries.search_diary_entries(viewer, words)),
+            ChoiceFilter("way", _("处理方式"), Way.choices, apply=_filter_by_resolution),
             DateFilter(_("日期"), "heard_at__date"),
             ChoiceFilter("year", _("年份"), [(year, str(year)) for year in years], "heard_at__year"),
         ],
@@ -146,12 +150,12 @@ def diary(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record")
-def due(request: Request) -> HttpResponse:
+def list_diary_follow_ups(request: Request) -> HttpResponse:
     """List the viewer's supervised issues and planned follow-ups, overdue ones first."""
     viewer, today = request.viewer, to_local_date(timezone.now())
-    rows = queries.list_open(viewer)
+    rows = queries.select_open_diary_items(viewer)
 
-    def show_button(row: queries.Due) -> Cell:
+    def show_button(row: queries.DueDiaryItem) -> Cell:
         if row.thing:
             return Cell(_("已办好"), post=reverse("diary:done", args=[row.entry.uuid, row.thing.uuid]))
         return Cell(_("已跟进"), post=reverse("diary:followed", args=[row.entry.uuid]))
@@ -160,10 +164,13 @@ def due(request: Request) -> HttpResponse:
         title=_("待跟进"),
         parent=Link(_("民情日记"), reverse("diary:diary")),
         rows=rows,
-        prepare=partial(queries.load_due, today=today),
-        views=_list_views(rows.count()),
+        prepare=partial(queries.load_due_diary_items, today=today),
+        views=_list_diary_tabs(rows.count()),
         columns=[
-            Column(pgettext("kind", "事项"), lambda row: _link_entry(row.entry, row.thing.what if row.thing else "")),
+            Column(
+                pgettext("kind", "事项"),
+                lambda row: _build_entry_link_cell(row.entry, row.thing.what if row.thing else ""),
+            ),
             Column(_("地点"), lambda row: row.entry.door or row.entry.place.title),
             Column(_("类型"), lambda row: Cell(Way.WATCHED.label, note=row.thing.whom) if row.thing else _("跟进")),
             Column(_("时限"), lambda row: build_due_cell(row.on, today)),

@@ -17,13 +17,20 @@ from django.utils.cache import patch_cache_control
 from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.actions.entries import Settled
-from mulin.apps.diary.forms import AddForm, ChangeForm, DrawForm, FollowForm, TagForm, WayForm
+from mulin.apps.diary.actions.entries import Resolution
+from mulin.apps.diary.forms import (
+    AdditionForm,
+    EditEntryForm,
+    FollowUpDateForm,
+    ResolutionForm,
+    TagForm,
+    VoiceFromEntryForm,
+)
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
 from mulin.apps.diary.queries import entries as queries
-from mulin.apps.diary.rules import digest, may_change
+from mulin.apps.diary.rules import can_edit_entry_text, compute_text_digest
 from mulin.apps.voice.actions import whereabouts
-from mulin.apps.voice.desk.intake import own_communities
+from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.core import gate
 from mulin.core.language import format_short_date, to_local_time
 from mulin.core.pages import Request, declare_page_access
@@ -37,17 +44,19 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_action, serve_record
 
 
-def _draw_voice(request: Request, entry: DiaryEntry, people: list[Person], now: datetime, form: DrawForm) -> None:
+def _submit_voice_from_entry(
+    request: Request, entry: DiaryEntry, people: list[Person], now: datetime, form: VoiceFromEntryForm
+) -> None:
     data, by, place = form.cleaned_data, request.viewer, entry.place
     if data["door"].strip():
         community = Place.objects.get(path=get_community_path(entry.place.path))
         place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
-    slip = actions.draw(
+    slip = actions.create_voice_from_entry(
         uuid=entry.uuid,
         words=data["words"],
         kind=data["kind"],
         place=place,
-        where=whereabouts.written(data["where"], home=place),
+        where=whereabouts.parse_problem_location(data["where"], home=place),
         person=next((one for one in people if str(one.uuid) == data["person"]), None),
         with_photos=data.get("with_photos", False),
         with_recording=data.get("with_recording", False),
@@ -58,40 +67,44 @@ def _draw_voice(request: Request, entry: DiaryEntry, people: list[Person], now: 
     messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": slip.voice.thread.number})
 
 
-def _read_uuid(typed: str) -> str:
+def _parse_uuid_or_404(typed: str) -> str:
     try:
         return str(UUID(typed))
     except ValueError as bad:
         raise Http404 from bad
 
 
-def _build_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[str, Action]:
+def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[str, Action]:
     viewer = request.viewer
     own: dict[str, Any] = {"uuid": entry.uuid, "by": viewer, "now": now}
-    households, people = queries.living_at(entry, viewer)
-    likely = [str(one.uuid) for one in list(entry.people.all()) or queries.called(people, entry.text)]
+    households, people = queries.list_residents_at_entry(entry, viewer)
+    likely = [str(one.uuid) for one in list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)]
     to_draw = {"words": entry.text, "person": likely[0] if len(likely) == 1 else ""}
     to_draw["door" if extract_leading_address(entry.door) else "where"] = entry.door  # 北门车棚 is a place, but no door
     written = {"community": get_community_path(entry.place.path), "door": entry.door, "text": entry.text}
-    written |= {"heard_at": to_local_time(entry.heard_at), "seen": digest(entry.text)}  # type: ignore[dict-item]
+    written |= {"heard_at": to_local_time(entry.heard_at), "seen": compute_text_digest(entry.text)}  # type: ignore[dict-item]
     tagged = {"person": likely, "household": str(entry.household.uuid) if entry.household else ""}
 
     recorded = DiaryRecording.objects.filter(entry=entry)
 
-    def settle(form: WayForm) -> None:
+    def settle(form: ResolutionForm) -> None:
         data = form.cleaned_data
-        actions.settle(settled=Settled(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own)
+        actions.record_diary_resolution(
+            settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own
+        )
 
     def tag(form: TagForm) -> None:
         chosen, household = form.cleaned_data["person"], form.cleaned_data["household"]
-        actions.tag(people=map(_read_uuid, chosen or ()), household=household and _read_uuid(household), **own)
+        actions.tag_diary_entry(
+            people=map(_parse_uuid_or_404, chosen or ()), household=household and _parse_uuid_or_404(household), **own
+        )
 
     return {
         "draw": Action(
             _("登记为诉求"),
-            partial(_draw_voice, request, entry, people, now),
+            partial(_submit_voice_from_entry, request, entry, people, now),
             partial(
-                DrawForm,
+                VoiceFromEntryForm,
                 people=people,
                 has_photos=entry.photos.exists(),
                 has_recording=recorded.exists(),
@@ -103,19 +116,19 @@ def _build_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[s
         ),
         "add": Action(
             _("补记"),
-            lambda form: actions.add(**form.cleaned_data, **own),
-            AddForm,
+            lambda form: actions.append_to_diary_entry(**form.cleaned_data, **own),
+            AdditionForm,
             button=_("保存补记"),
             icon="pencil-line",
             draft=f"diary-add-{entry.uuid}",
         ),
         "settle": Action(
-            _("登记处理情况"), settle, WayForm, note=_("限期督办的，到期会出现在您的待办里。"), icon="check"
+            _("登记处理情况"), settle, ResolutionForm, note=_("限期督办的，到期会出现在您的待办里。"), icon="check"
         ),
         "follow": Action(
             _("设置跟进日期"),
-            lambda form: actions.follow(on=form.cleaned_data["on"], **own),
-            partial(FollowForm, initial={"on": entry.follow_on}),
+            lambda form: actions.set_follow_up_date(on=form.cleaned_data["on"], **own),
+            partial(FollowUpDateForm, initial={"on": entry.follow_on}),
             note=_("到期会出现在您的待办里。不填日期就是不再跟进。"),
             icon="calendar-days",
         ),
@@ -129,9 +142,9 @@ def _build_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[s
         ),
         "change": Action(
             _("修改"),
-            lambda form: actions.change(**form.cleaned_data, **own),
-            partial(ChangeForm, communities=own_communities(viewer), initial=written),
-            offered=may_change(entry.received_at, now),
+            lambda form: actions.update_diary_entry(**form.cleaned_data, **own),
+            partial(EditEntryForm, communities=list_recordable_communities(viewer), initial=written),
+            offered=can_edit_entry_text(entry.received_at, now),
             note=_("保存后一天之内可以修改，以后只能补记。"),
             button=_("保存修改"),
             icon="pencil-line",
@@ -139,7 +152,7 @@ def _build_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[s
     }
 
 
-def _list_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
+def _list_entry_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
     for thing in parts["things"]:
         yield TimelineItem(thing.at, thing.get_way_display(), thing.whom, thing.what)
         if thing.due_on and thing.done_at:
@@ -151,7 +164,7 @@ def _list_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
+def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
     """Show a diary entry with its photos and history; `what` serves one action at its own URL."""
     viewer, now = request.viewer, timezone.now()
     entry = gate.get_visible_or_404(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
@@ -159,7 +172,7 @@ def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
 
     def build_context() -> dict[str, Any]:
         parts, today = (
-            queries.parts(entry, None if own else queries.handed_at(viewer, entry.author)),
+            queries.select_entry_parts(entry, None if own else queries.get_handover_time(viewer, entry.author)),
             to_local_date(now),
         )
         return {
@@ -171,7 +184,7 @@ def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
             "tagged": entry.people.all(),
             "open_things": [(one, build_due_cell(one.due_on, today)) for one in parts["things"] if not one.done_at],
             "follow_due": build_due_cell(entry.follow_on, today),
-            "history": sorted(_list_history(parts), key=lambda item: item.at or now, reverse=True),
+            "history": sorted(_list_entry_history(parts), key=lambda item: item.at or now, reverse=True),
         }
 
     record = Record(
@@ -183,7 +196,7 @@ def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
         dated=entry,
         context=build_context,
     )
-    offered = _build_actions(request, entry, now) if own else {}
+    offered = _build_entry_actions(request, entry, now) if own else {}
     if not what:
         next_step = "draw" if entry.text and not entry.drawn.exists() else "add"
         return serve_record(request, record, offered, next_step=next_step)
@@ -193,7 +206,7 @@ def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record")
-def show_photo(request: Request, uuid: UUID) -> HttpResponse:
+def show_diary_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary photo to anybody who may read its entry."""
     readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
     photo = get_object_or_404(DiaryPhoto, uuid=uuid, entry__in=readable)
@@ -203,7 +216,7 @@ def show_photo(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record")
-def play_recording(request: Request, uuid: UUID) -> HttpResponse:
+def play_diary_recording(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary recording to anybody who may read its entry."""
     readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
     row = get_object_or_404(DiaryRecording, uuid=uuid, entry__in=readable)
@@ -211,9 +224,9 @@ def play_recording(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def mark_done(request: Request, uuid: UUID, thing: UUID | None = None) -> HttpResponse:
+def submit_diary_item_done(request: Request, uuid: UUID, thing: UUID | None = None) -> HttpResponse:
     """Mark a supervised issue as done, or a diary entry as followed up."""
-    actions.done(uuid=uuid, thing=thing, by=request.viewer, now=timezone.now())
+    actions.mark_diary_item_done(uuid=uuid, thing=thing, by=request.viewer, now=timezone.now())
     messages.success(request, _("已保存。"))
     if request.POST.get("back", "").startswith(("due", reverse("diary:due"))):
         return redirect("diary:due")

@@ -12,12 +12,12 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.diary.actions.handover import hand_over, take_back
+from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_handover
 from mulin.apps.diary.desk.entries import build_entry_columns
 from mulin.apps.diary.forms import HandOverForm
 from mulin.apps.diary.models import DiaryHandOver
 from mulin.apps.diary.queries import entries as queries
-from mulin.apps.diary.queries.book import books
+from mulin.apps.diary.queries.book import list_diary_volumes
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
@@ -35,13 +35,13 @@ from mulin.core.workbench import (
 
 
 @declare_page_access(verb="voice.record", post=True)
-def handover(request: Request) -> HttpResponse:
+def list_diary_handovers(request: Request) -> HttpResponse:
     """List the diary handovers from and to the viewer, with a form for a new one."""
     viewer, now = request.viewer, timezone.now()
     title, parent = _("日记交接"), Link(_("民情日记"), reverse("diary:diary"))
     action = Action(
         _("交接给同事"),
-        lambda form: hand_over(successor=form.cleaned_data["successor"].uuid, by=viewer, now=now),
+        lambda form: hand_over_diary(successor=form.cleaned_data["successor"].uuid, by=viewer, now=now),
         HandOverForm,
         note=_("同事可以查看您到现在为止写的日记，不能修改。日记里写到的居民查得到这次交接。您随时可以收回。"),
         success=_("已交接，同事可以查看到现在为止的日记。"),
@@ -81,27 +81,29 @@ def handover(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def back(request: Request, uuid: UUID) -> HttpResponse:
+def withdraw_diary_handover(request: Request, uuid: UUID) -> HttpResponse:
     """Let a diary's writer revoke a colleague's access."""
-    take_back(handover=uuid, by=request.viewer, now=timezone.now())
+    revoke_diary_handover(handover=uuid, by=request.viewer, now=timezone.now())
     messages.success(request, _("已收回，同事不能再查看。"))
     return redirect("diary:handover")
 
 
 @declare_page_access(verb="voice.record")
-def handed(request: Request, uuid: UUID) -> HttpResponse:
+def show_handed_over_diary(request: Request, uuid: UUID) -> HttpResponse:
     """Show, read-only, a colleague's diary that was handed over to the viewer."""
     viewer, author = request.viewer, f"login:{uuid}"
-    until = queries.handed_at(viewer, author)
+    until = queries.get_handover_time(viewer, author)
     listing = Listing(
         title=_("%(name)s 的日记") % {"name": get_public_actor_names([author]).get(author, "")},
         subtitle=_("交接给您的，只能查看"),
         parent=Link(_("日记交接"), reverse("diary:handover")),
-        rows=queries.entries(viewer, author=author, until=until),
+        rows=queries.select_diary_entries(viewer, author=author, until=until),
         filters=[DateFilter(_("日期"), "heard_at__date")],
         columns=build_entry_columns(to_local_date(timezone.now())),
         export=None,
         empty=_("还没有日记"),
         per_page=queries.ROWS,
     )
-    return serve_list(request, listing, "diary/handed.html", {"books": books(viewer, author=author), "of": uuid})
+    return serve_list(
+        request, listing, "diary/handed.html", {"books": list_diary_volumes(viewer, author=author), "of": uuid}
+    )

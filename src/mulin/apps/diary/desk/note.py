@@ -14,11 +14,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.actions.entries import Note
-from mulin.apps.diary.desk.entries import home_path
-from mulin.apps.diary.desk.phone import owner_of, refuse_form
-from mulin.apps.diary.forms import NoteForm
-from mulin.apps.voice.desk.intake import own_communities
+from mulin.apps.diary.actions.entries import DiaryInput
+from mulin.apps.diary.desk.entries import get_default_community_path
+from mulin.apps.diary.desk.phone import build_form_error_response, get_draft_owner_id
+from mulin.apps.diary.forms import QuickNoteForm
+from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.core import offline
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
@@ -44,7 +44,7 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
     """Save a valid note form; return the message to show and the URL of the entry or voice created."""
     # A note that waited on the phone cannot be given another time, so a clock that runs fast must not refuse it.
     heard_at = min(data["heard_at"] or now, now)
-    note = Note(
+    note = DiaryInput(
         uuid=data["uuid"],
         text=data["text"],
         community=data["community"],
@@ -54,20 +54,22 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
         photos=tuple(photo.read() for photo in data["photos"]),
         recording=data["recording"],
     )
-    if data["keep_as"] == NoteForm.REPORT:
-        number = actions.report(note=note, by=by, now=now).thread.number
+    if data["keep_as"] == QuickNoteForm.REPORT:
+        number = actions.save_note_as_voice(note=note, by=by, now=now).thread.number
         return _("已登记为诉求，编号 %(number)s。") % {"number": number}, reverse("voice:voice_desk", args=[number])
-    entry = actions.write(note=note, by=by, now=now)
+    entry = actions.save_diary_entry(note=note, by=by, now=now)
     return _("已存入日记，只有您自己看得到。"), reverse("diary:entry", args=[entry.uuid])
 
 
 @declare_page_access(verb="voice.record", post=True)
-def take_note(request: Request) -> HttpResponse:
+def take_quick_note(request: Request) -> HttpResponse:
     """Serve the quick-note form; its script stores a note on the phone first, else the form posts here."""
     viewer, now = request.viewer, timezone.now()
     asked = {name: request.GET[name] for name in ("door", "community") if name in request.GET}
-    initial = {"community": home_path(viewer), "uuid": uuid4(), **asked}
-    form = NoteForm(request.POST or None, request.FILES or None, communities=own_communities(viewer), initial=initial)
+    initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), **asked}
+    form = QuickNoteForm(
+        request.POST or None, request.FILES or None, communities=list_recordable_communities(viewer), initial=initial
+    )
     if form.is_valid():
         with refusal_as_form_error(form, files="photos"):
             said, url = _save_note(form.cleaned_data, viewer, now)
@@ -77,14 +79,14 @@ def take_note(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def receive_note(request: Request) -> HttpResponse:
+def receive_quick_note(request: Request) -> HttpResponse:
     """Accept a note from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer = request.viewer
-    if request.POST.get("owner") != owner_of(viewer):
+    if request.POST.get("owner") != get_draft_owner_id(viewer):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
-    form = NoteForm(request.POST, request.FILES, communities=own_communities(viewer))
+    form = QuickNoteForm(request.POST, request.FILES, communities=list_recordable_communities(viewer))
     if not form.is_valid():
-        return refuse_form(form)
+        return build_form_error_response(form)
     try:
         said, url = _save_note(form.cleaned_data, viewer, timezone.now())
     except Refusal as refusal:
@@ -93,12 +95,14 @@ def receive_note(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def show_shell(request: Request) -> HttpResponse:
+def show_offline_note_page(request: Request) -> HttpResponse:
     """Return the quick-note page that a phone caches for offline use; it holds no personal data."""
-    return render(request, "diary/note_shell.html", {"form": NoteForm(communities=own_communities(Viewer()))})
+    return render(
+        request, "diary/note_shell.html", {"form": QuickNoteForm(communities=list_recordable_communities(Viewer()))}
+    )
 
 
 @declare_page_access(everybody=True)
-def serve_worker(request: Request) -> HttpResponse:
+def serve_note_service_worker(request: Request) -> HttpResponse:
     """Return the service worker of the quick-note page."""
     return offline.serve_service_worker(request, SHELL)

@@ -15,9 +15,9 @@ from django.utils.cache import patch_cache_control
 from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.desk.entries import home_path, note_of
+from mulin.apps.diary.desk.entries import build_diary_input, get_default_community_path
 from mulin.apps.diary.forms import DiaryForm
-from mulin.apps.voice.desk.intake import own_communities
+from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.core import offline
 from mulin.core.gate import Viewer
 from mulin.core.offline import OfflineShell
@@ -33,12 +33,12 @@ SHELL = OfflineShell(
 )
 
 
-def owner_of(viewer: Viewer) -> str:
+def get_draft_owner_id(viewer: Viewer) -> str:
     """Return the uuid of the viewer's login, which marks the drafts on a phone that the viewer may see and send."""
     return viewer.ref.removeprefix("login:")
 
 
-def refuse_form(form: Form) -> JsonResponse:
+def build_form_error_response(form: Form) -> JsonResponse:
     """Return a 422 JSON response with each field's error."""
     wrong = [
         _("%(field)s：%(wrong)s") % {"field": form.fields[name].label, "wrong": errors[0]}
@@ -49,7 +49,7 @@ def refuse_form(form: Form) -> JsonResponse:
 
 
 @declare_page_access(everybody=True)
-def who(request: Request) -> HttpResponse:
+def report_signed_in_worker(request: Request) -> HttpResponse:
     """Tell the phone who is signed in before it shows or sends drafts; the owner is empty if no worker is."""
     viewer = request.viewer
     if not viewer.can_somewhere("voice.record"):
@@ -57,11 +57,11 @@ def who(request: Request) -> HttpResponse:
     else:
         answer = JsonResponse(
             {
-                "owner": owner_of(viewer),
+                "owner": get_draft_owner_id(viewer),
                 "name": viewer.name,
                 "token": get_token(request),
-                "communities": [[place.path, place.title] for place in own_communities(viewer)],
-                "community": home_path(viewer),
+                "communities": [[place.path, place.title] for place in list_recordable_communities(viewer)],
+                "community": get_default_community_path(viewer),
             }
         )
     patch_cache_control(answer, private=True, no_store=True)
@@ -69,29 +69,29 @@ def who(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def send(request: Request) -> HttpResponse:
+def receive_diary_entry(request: Request) -> HttpResponse:
     """Accept an entry from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer, now = request.viewer, timezone.now()
-    if request.POST.get("owner") != owner_of(viewer):
+    if request.POST.get("owner") != get_draft_owner_id(viewer):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
-    form = DiaryForm(request.POST, communities=own_communities(viewer))
+    form = DiaryForm(request.POST, communities=list_recordable_communities(viewer))
     if not form.is_valid():
-        return refuse_form(form)
+        return build_form_error_response(form)
     try:
-        entry = actions.write(note=note_of(form.cleaned_data, now), by=viewer, now=now)
+        entry = actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
     except Refusal as no:
         return JsonResponse({"error": str(no)}, status=422)
     return JsonResponse({"uuid": str(entry.uuid)})
 
 
 @declare_page_access(everybody=True)
-def shell(request: Request) -> HttpResponse:
+def show_offline_diary_page(request: Request) -> HttpResponse:
     """Return the diary form that a phone caches for offline use; it holds no personal data."""
-    form = DiaryForm(communities=own_communities(Viewer()))
+    form = DiaryForm(communities=list_recordable_communities(Viewer()))
     return render(request, "diary/shell.html", {"form": form})
 
 
 @declare_page_access(everybody=True)
-def worker(request: Request) -> HttpResponse:
+def serve_diary_service_worker(request: Request) -> HttpResponse:
     """Return the diary's service worker, whose URL limits its scope to the diary's pages."""
     return offline.serve_service_worker(request, SHELL)

@@ -12,19 +12,21 @@ from django.db.models.functions import ExtractYear
 from django.http import Http404
 
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryThing
-from mulin.apps.diary.personal_data import mentions
-from mulin.apps.diary.queries.entries import of_year, whole
+from mulin.apps.diary.personal_data import select_entries_mentioning
+from mulin.apps.diary.queries.entries import filter_entries_by_year, prefetch_entry_parts
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.days import ZONE
 
 _ADDED = DiaryAddition.objects.order_by("pk")
-BOUND = 2000  # entries of one volume: 250 pages are as many as one can bind, and printed within ten seconds
+ENTRIES_PER_VOLUME = (
+    2000  # entries of one volume: 250 pages are as many as one can bind, and printed within ten seconds
+)
 
 
 @dataclass(frozen=True)
-class Book:
+class DiaryVolume:
     """A printable volume of a diary: its year, its part (0 if there is only one), and the year's entry count."""
 
     year: int
@@ -32,45 +34,47 @@ class Book:
     count: int
 
 
-def books(viewer: Viewer, *, author: str = "") -> list[Book]:
+def list_diary_volumes(viewer: Viewer, *, author: str = "") -> list[DiaryVolume]:
     """Return the volumes of the viewer's own or a handed-over diary, latest year first."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
     years = rows.annotate(year=ExtractYear("heard_at", tzinfo=ZONE)).order_by().values("year").annotate(n=Count("pk"))
     found = []
     for year, count in sorted(years.values_list("year", "n"), reverse=True):
-        parts = range(1, -(-count // BOUND) + 1) if count > BOUND else (0,)
-        found += [Book(year, part, count) for part in parts]
+        parts = range(1, -(-count // ENTRIES_PER_VOLUME) + 1) if count > ENTRIES_PER_VOLUME else (0,)
+        found += [DiaryVolume(year, part, count) for part in parts]
     return found
 
 
-def written_in(
+def list_volume_entries(
     viewer: Viewer, year: int, part: int, *, author: str = "", until: datetime | None = None
 ) -> list[DiaryEntry]:
     """Return a diary volume's entries in the order they were heard; raise 404 if there are none."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
-    rows = _full(of_year(rows, year), until).order_by("heard_at", "written_at", "pk")
-    start = max(0, part - 1) * BOUND
-    found = list(rows[start : start + BOUND])
+    rows = _prefetch_with_additions(filter_entries_by_year(rows, year), until).order_by("heard_at", "written_at", "pk")
+    start = max(0, part - 1) * ENTRIES_PER_VOLUME
+    found = list(rows[start : start + ENTRIES_PER_VOLUME])
     if not found:
         raise Http404
     return found
 
 
-def about(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
+def get_person_and_mentions(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
     """Return a person and the viewer's own entries that tag or name that person, oldest first."""
     whom = Person.objects.filter(uuid=person).first()
     if whom is None:
         raise Http404
-    rows = gate.filter_visible(mentions(whom).filter(author=viewer.ref), viewer, "print").select_related("place")
+    rows = gate.filter_visible(
+        select_entries_mentioning(whom).filter(author=viewer.ref), viewer, "print"
+    ).select_related("place")
     parts = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDED)]
     return whom, rows.prefetch_related("people", *parts)
 
 
-def chosen(rows: QuerySet[DiaryEntry], wanted: Collection[str]) -> list[DiaryEntry]:
+def filter_ticked_entries(rows: QuerySet[DiaryEntry], wanted: Collection[str]) -> list[DiaryEntry]:
     """Return the diary entries whose uuids were selected for copying."""
     return [row for row in rows if str(row.uuid) in wanted]
 
 
-def _full(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
+def _prefetch_with_additions(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
     added = _ADDED.filter(at__lte=until) if until else _ADDED
-    return whole(rows, until).prefetch_related(Prefetch("additions", added))
+    return prefetch_entry_parts(rows, until).prefetch_related(Prefetch("additions", added))

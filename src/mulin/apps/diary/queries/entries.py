@@ -11,8 +11,8 @@ from django.db.models import BigIntegerField, Prefetch, Q, QuerySet, Value
 from django.http import Http404
 
 from mulin.apps.diary.models import DiaryEntry, DiaryHandOver, DiaryThing, DiaryVoice, Way
-from mulin.apps.diary.rules import meant
-from mulin.apps.diary.search import DIARY, marks_of
+from mulin.apps.diary.rules import is_name_mentioned
+from mulin.apps.diary.search import DIARY, get_author_search_tags
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
@@ -23,13 +23,13 @@ from mulin.core.records.days import start_of_day
 ROWS = 20
 
 
-def entries(viewer: Viewer, *, author: str = "", until: datetime | None = None) -> QuerySet[DiaryEntry]:
+def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Return the viewer's own or a handed-over diary, latest first, with the parts written up to `until`."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
-    return whole(rows, until).order_by("-heard_at", "-written_at", "-pk")
+    return prefetch_entry_parts(rows, until).order_by("-heard_at", "-written_at", "-pk")
 
 
-def whole(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
+def prefetch_entry_parts(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Prefetch diary entries' people, issues and voices, the last two only as written up to `until`."""
     drawn, things = DiaryVoice.objects.select_related("voice__thread"), DiaryThing.objects.all()
     if until:
@@ -38,7 +38,7 @@ def whole(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet
     return rows.select_related("place").prefetch_related("people", *parts)
 
 
-def handed_at(viewer: Viewer, author: str) -> datetime:
+def get_handover_time(viewer: Viewer, author: str) -> datetime:
     """Return when a diary was handed to the viewer, who may read nothing later; raise 404 if it was not."""
     row = DiaryHandOver.objects.filter(author=author, successor=viewer.ref, ended_at=None).first()
     if row is None or not viewer.ref:
@@ -46,17 +46,17 @@ def handed_at(viewer: Viewer, author: str) -> datetime:
     return row.at
 
 
-def found(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
+def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
     """Return the viewer's own diary entries that contain every word, most recently written first."""
     rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
-    return whole(search.filter_by_search(rows, DIARY, words, marks=marks_of(viewer.ref)))
+    return prefetch_entry_parts(search.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref)))
 
 
-def of_year(rows: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
+def filter_entries_by_year(rows: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
     return rows.filter(heard_at__gte=start_of_day(date(year, 1, 1)), heard_at__lt=start_of_day(date(year + 1, 1, 1)))
 
 
-def parts(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]:
+def select_entry_parts(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]:
     """Return a diary entry's issues, additions and voices, as written up to `until`."""
     drawn = entry.drawn.select_related("voice__thread", "voice__words")
     found: dict[str, QuerySet[Any]] = {"things": entry.things.all(), "additions": entry.additions.all(), "drawn": drawn}
@@ -64,7 +64,7 @@ def parts(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]
 
 
 @dataclass(frozen=True)
-class Due:
+class DueDiaryItem:
     """A diary item to come back to: an issue with a deadline, or an entry with a follow-up date."""
 
     entry: DiaryEntry
@@ -73,7 +73,7 @@ class Due:
     late: bool
 
 
-def list_open(viewer: Viewer) -> QuerySet[Any, tuple[date, datetime, int, int | None]]:
+def select_open_diary_items(viewer: Viewer) -> QuerySet[Any, tuple[date, datetime, int, int | None]]:
     """Return the keys of the viewer's own open supervised issues and follow-ups, earliest due first."""
     things = DiaryThing.objects.filter(entry__author=viewer.ref, way=Way.WATCHED, done_at=None, due_on__isnull=False)
     again = DiaryEntry.objects.filter(author=viewer.ref, follow_on__isnull=False, followed_at=None)
@@ -83,21 +83,21 @@ def list_open(viewer: Viewer) -> QuerySet[Any, tuple[date, datetime, int, int | 
     return pressed.union(looks, all=True).order_by("due_on", "entry__heard_at", "entry_id", "pk")  # type: ignore[return-value]
 
 
-def load_due(keys: Iterable[tuple[date, datetime, int, int | None]], *, today: date) -> list[Due]:
-    """Load the diary entries and issues for some keys from `list_open`."""
+def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]], *, today: date) -> list[DueDiaryItem]:
+    """Load the diary entries and issues for some keys from `select_open_diary_items`."""
     keys = list(keys)
     rows = DiaryEntry.objects.select_related("place").in_bulk({entry for _on, _heard, entry, _thing in keys})
     pressing = DiaryThing.objects.in_bulk({thing for *_rest, thing in keys if thing})
-    return [Due(rows[entry], pressing.get(thing), on, on < today) for on, _heard, entry, thing in keys]
+    return [DueDiaryItem(rows[entry], pressing.get(thing), on, on < today) for on, _heard, entry, thing in keys]
 
 
-def due_count(viewer: Viewer, *, today: date) -> tuple[int, int]:
+def count_open_diary_items(viewer: Viewer, *, today: date) -> tuple[int, int]:
     """Count the viewer's open diary items, and how many of them are overdue."""
-    days = [on for on, *_rest in list_open(viewer)]
+    days = [on for on, *_rest in select_open_diary_items(viewer)]
     return len(days), sum(on < today for on in days)
 
 
-def living_at(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
+def list_residents_at_entry(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
     """Return the households and people at a diary entry's address that the viewer may see."""
     households = list(
         gate.filter_visible(Household.objects.filter(door=entry.place_id), viewer, "read").order_by("label", "pk")
@@ -108,7 +108,7 @@ def living_at(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[
     return households, people
 
 
-def called(people: Iterable[Person], text: str) -> list[Person]:
+def guess_mentioned_person(people: Iterable[Person], text: str) -> list[Person]:
     """Return a list with the one person whom a text names; it is empty if none or several match."""
-    found = [person for person in people if meant(person.name, text)]
+    found = [person for person in people if is_name_mentioned(person.name, text)]
     return found if len(found) == 1 else []

@@ -9,11 +9,11 @@ from django.db.models import Max
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.holding import ElectionTransaction, election_transaction
-from mulin.apps.election.actions.voters import NOT_BROUGHT
+from mulin.apps.election.actions.voters import MOBILE_BOX_CANCELLED_NOTICE
 from mulin.apps.election.models import Box, Custody
-from mulin.apps.election.policies import oversees
-from mulin.apps.election.queries.file import custody_digest
-from mulin.apps.election.queries.plan import against_names
+from mulin.apps.election.policies import may_oversee_election
+from mulin.apps.election.queries.file import compute_custody_digest
+from mulin.apps.election.queries.plan import list_ballot_name_obstacles
 from mulin.apps.election.rules import ballots, marks, voting
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.calling import clean_required_line
@@ -23,7 +23,7 @@ from mulin.core.refusals import Refusal, require
 from mulin.core.typed import normalize_input
 
 
-def add_box(
+def add_ballot_box(
     *, number: str, name: str, mobile: bool, by: Viewer, now: datetime, places: Sequence[Place] = (), key: str = ""
 ) -> None:
     """Add a polling station for the given places, or a mobile box; the first station serves all other voters."""
@@ -46,7 +46,7 @@ def add_box(
         Box.objects.create(election=held.row, order=order, name=said, mobile=mobile).places.set(places)
 
 
-def remove_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "") -> None:
+def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a ballot box and send its voters to the first polling station."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
@@ -54,29 +54,31 @@ def remove_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "
             held.apply_entry("box_removed", {"box": box})
             require(not held.state.running or not all(held.state.boxes.values()), _("请先设一个投票站。"))
             served = held.row.voters.filter(box__order=box)
-            held.notify_people([one.person for one in served.select_related("person")], NOT_BROUGHT)
+            held.notify_people([one.person for one in served.select_related("person")], MOBILE_BOX_CANCELLED_NOTICE)
             served.update(box=None)
 
 
-def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:
+def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Fix the names on the ballot and the number of ballots printed, which begins a vote."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        against = against_names(held)
+        against = list_ballot_name_obstacles(held)
         require(not against, "".join(against))
         listed, present = held.headcount
         least = held.state.rules.turnout.least(listed) if present else listed
         require(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})
-        names = {post.key: held.sort_by_stroke_order(post.names) for post in ballots.next_ballot(held.state).posts}
+        names = {
+            post.key: held.sort_by_stroke_order(post.names) for post in ballots.build_next_ballot(held.state).posts
+        }
         held.apply_entry("ballots_printed", {"names": names, "printed": printed, "listed": listed})
 
 
-def _seal(typed: str) -> str:
+def _normalize_seal_number(typed: str) -> str:
     return normalize_input(typed).upper().replace(" ", "")
 
 
-def hand_box(
+def record_box_custody(
     *,
     number: str,
     box: int,
@@ -91,8 +93,8 @@ def hand_box(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        vote, names = voting.current(held.state, "voting"), marks.names(keepers)
-        require(box in held.state.boxes and _seal(seal), _("请选票箱，写上封条号。"))
+        vote, names = voting.get_running_vote(held.state, "voting"), marks.split_typed_names(keepers)
+        require(box in held.state.boxes and _normalize_seal_number(seal), _("请选票箱，写上封条号。"))
         require(
             len(set(map(build_name_key, names))) == len(names) >= 2, _("请写至少两位看管的人，名字之间用顿号隔开。")
         )
@@ -101,20 +103,26 @@ def hand_box(
         before, moment = held.boxes[box].custody.filter(vote=vote.number).last(), at or now
         require(moment <= now + timedelta(minutes=5), _("这个时间还没有到。"))
         require(before is None or before.at.replace(second=0, microsecond=0) <= moment, _("这个时间比上一次交接还早。"))
-        row = Custody(box=held.boxes[box], vote=vote.number, keepers="、".join(names), seal=_seal(seal), at=moment)
+        row = Custody(
+            box=held.boxes[box],
+            vote=vote.number,
+            keepers="、".join(names),
+            seal=_normalize_seal_number(seal),
+            at=moment,
+        )
         require(len(row.keepers) <= 400 and len(row.seal) <= 40, _("写得太长了。"))
         # The public entry holds only the number of custodians and a digest, not their names.
         held.apply_entry(
-            "box_handed", {"box": box, "seal": row.seal, "keepers": len(names), "digest": custody_digest(row)}
+            "box_handed", {"box": box, "seal": row.seal, "keepers": len(names), "digest": compute_custody_digest(row)}
         )
         row.save()
 
 
-def _headcount(held: ElectionTransaction) -> dict[str, int | None]:
+def _build_headcount_payload(held: ElectionTransaction) -> dict[str, int | None]:
     return dict(zip(("due", "present"), held.headcount, strict=True))
 
 
-def open_box(
+def record_box_opened(
     *,
     number: str,
     issued: int,
@@ -133,31 +141,39 @@ def open_box(
             return
         held.apply_entry(
             "box_opened",
-            {"box": box, "seal": _seal(seal), "papers": [issued, spoiled, left, returned], **_headcount(held)},
+            {
+                "box": box,
+                "seal": _normalize_seal_number(seal),
+                "papers": [issued, spoiled, left, returned],
+                **_build_headcount_payload(held),
+            },
         )
         vote = held.state.running
         waits = vote and vote.phase == "voting" and held.state.rules.in_hall
-        if vote and waits and not voting.judged(held.state, vote, *held.headcount).faults:
-            held.apply_entry("count_begun", {**_headcount(held)})
+        if vote and waits and not voting.compute_turnout_and_faults(held.state, vote, *held.headcount).faults:
+            held.apply_entry("count_begun", {**_build_headcount_payload(held)})
 
 
-def begin_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:
+def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept the boxes' figures and begin the count, or void the vote if the figures require it."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        voting.current(held.state, "voting")
-        held.apply_entry("count_begun", {**_headcount(held)})
+        voting.get_running_vote(held.state, "voting")
+        held.apply_entry("count_begun", {**_build_headcount_payload(held)})
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
         needless = len(held.state.boxes) == 1 or not held.state.running
         require(mixed or needless, _("请先把各箱的票倒在一起混匀，再分到各桌：小票箱单独计，就看得出谁选了谁。"))
 
 
-def void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def void_running_vote(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Declare the running vote void. The reason is public."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             # Or whoever runs it could annul a published result by ordering a recount first.
             recount = held.state.running and held.state.running.recounts
-            require(not recount or by.ref == SYSTEM.ref or oversees(by, held.row), _("选举无效要由街道（乡镇）认定。"))
+            require(
+                not recount or by.ref == SYSTEM.ref or may_oversee_election(by, held.row),
+                _("选举无效要由街道（乡镇）认定。"),
+            )
             held.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请写为什么。"))})

@@ -9,14 +9,19 @@ from datetime import date, datetime, timedelta
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import ElectionTransaction, Who, election_transaction, named
-from mulin.apps.election.actions.voters import against_age
-from mulin.apps.election.life_events import name_vacancy
+from mulin.apps.election.actions.holding import (
+    ElectionTransaction,
+    PersonOrName,
+    election_transaction,
+    split_person_and_name,
+)
+from mulin.apps.election.actions.voters import describe_voter_ineligibility
+from mulin.apps.election.life_events import format_vacancy_key
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.policies import concerned, recused
-from mulin.apps.election.queries.file import candidate_digest
+from mulin.apps.election.policies import list_household_candidacies, list_recusing_candidacies
+from mulin.apps.election.queries.file import compute_candidate_digest
 from mulin.apps.election.rules import marks, preparing, wording
-from mulin.apps.election.rules.usual import Rules
+from mulin.apps.election.rules.usual import ElectionRules
 from mulin.core import gate
 from mulin.core.access.actions.tasks import release_tasks_of_barred_staff
 from mulin.core.gate import SYSTEM, Viewer
@@ -26,23 +31,23 @@ from mulin.core.places.models import Kind
 from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.refusals import require
 
-MOST_PLEDGES = 5
+MAX_PLEDGES = 5
 _BY = Candidate.Proposer
 PROPOSERS = {"committee": (_BY.PARTY, _BY.VOTERS), "branch": (_BY.SELF, _BY.MEMBERS, _BY.RESIDENTS, _BY.PARTY)}
 
 
-def list_proposers(rules: Rules) -> tuple[Candidate.Proposer, ...]:
+def list_proposers(rules: ElectionRules) -> tuple[Candidate.Proposer, ...]:
     """Return the kinds of proposer who may nominate a candidate under these rules."""
     return (_BY.SELF,) if rules.nomination == "self" else PROPOSERS[rules.body]
 
 
-def _candidate(held: ElectionTransaction, order: int) -> Candidate:
+def _get_candidate_or_404(held: ElectionTransaction, order: int) -> Candidate:
     if str(order) not in held.candidates:
         raise Http404
     return held.candidates[str(order)]
 
 
-def find_kin(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
+def list_related_candidates(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
     """Return the keys of the candidates named as a candidate's close relatives or living at the same door."""
     rows = held.row.candidates.exclude(pk=row.pk)
     found = rows.filter(order__in=said)
@@ -51,23 +56,23 @@ def find_kin(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> 
     return [str(order) for order in found.values_list("order", flat=True)]
 
 
-def _check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
+def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
     row.checker = clean_required_line(checker, 80, _("请写是谁审查的。"))
     row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
-    for name in marks.names(row.checker):
+    for name in marks.split_typed_names(row.checker):
         held.require_no_conflict(name)
-    named_kin = {"kin": find_kin(held, row, kin)} if kin else {}
+    named_kin = {"kin": list_related_candidates(held, row, kin)} if kin else {}
     held.apply_entry("candidate_checked", {"key": str(row.order), **named_kin})
 
 
-def _undo_checks(held: ElectionTransaction, row: Candidate) -> None:
+def _lapse_conflicted_checks(held: ElectionTransaction, row: Candidate) -> None:
     """Cancel the eligibility checks made by a new candidate or the household, except of those already elected."""
     elected = {key for keys in held.state.seated.values() for key in keys}
     rivals = held.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
     hers = {
         checker
         for checker in {one.checker for one in rivals}
-        if any(concerned(name).filter(pk=row.pk).exists() for name in marks.names(checker))
+        if any(list_household_candidacies(name).filter(pk=row.pk).exists() for name in marks.split_typed_names(checker))
     }
     for one in rivals:
         key = str(one.order)
@@ -77,7 +82,7 @@ def _undo_checks(held: ElectionTransaction, row: Candidate) -> None:
             held.notify_people([one.person], said)
 
 
-def _set_apart(held: ElectionTransaction, row: Candidate) -> None:
+def _enforce_candidate_separation(held: ElectionTransaction, row: Candidate) -> None:
     """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
     by, election = held.writer.by, held.row
     hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
@@ -87,14 +92,16 @@ def _set_apart(held: ElectionTransaction, row: Candidate) -> None:
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), said)
     numbers = [held.number, *([election.meeting.thread.number] if election.meeting else [])]
     release_tasks_of_barred_staff(
-        keys=numbers, barred=lambda one: recused(one).filter(election=election).exists(), now=held.writer.now
+        keys=numbers,
+        barred=lambda one: list_recusing_candidacies(one).filter(election=election).exists(),
+        now=held.writer.now,
     )
 
 
-def nominate(
+def nominate_candidate(
     *,
     number: str,
-    who: Who,
+    who: PersonOrName,
     posts: Sequence[str],
     woman: bool,
     proposer: str,
@@ -111,10 +118,10 @@ def nominate(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        (person, name), rules = named(who), held.state.rules
+        (person, name), rules = split_person_and_name(who), held.state.rules
         require(proposer in list_proposers(rules), _("请选是谁提名的。"))
         if person:
-            why = against_age(person, held.state.day, of_age=of_age)
+            why = describe_voter_ineligibility(person, held.state.day, of_age=of_age)
             require(not why, why)
         others = [
             one
@@ -134,22 +141,22 @@ def nominate(
             proposer=proposer,
             proposers=proposers or 0,
         )
-        _set_apart(held, row)
+        _enforce_candidate_separation(held, row)
         held.apply_entry(
             "candidate_nominated",
             {
                 "key": str(row.order),
                 "posts": [post for post in wording.POSTS if post in posts],
                 "woman": woman,
-                "kin": find_kin(held, row, kin),
+                "kin": list_related_candidates(held, row, kin),
                 "proposer": proposer,
                 "proposers": row.proposers,
-                "digest": candidate_digest(row, []),
+                "digest": compute_candidate_digest(row, []),
             },
         )
-        _undo_checks(held, row)
+        _lapse_conflicted_checks(held, row)
         if collapse_whitespace(checker):
-            _check(held, row, checker)
+            _record_eligibility_check(held, row, checker)
         held.notify_people([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
 
 
@@ -157,12 +164,12 @@ def nominate(
 class Nominee:
     """One person in a list of nominations, with the post sought."""
 
-    who: Who
+    who: PersonOrName
     post: str
     woman: bool
 
 
-def nominate_several(
+def nominate_several_candidates(
     *,
     number: str,
     nominees: Sequence[Nominee],
@@ -180,7 +187,7 @@ def nominate_several(
             return
         require(nominees, _("请至少写一位。"))
         for one in nominees:
-            nominate(
+            nominate_candidate(
                 number=number,
                 who=one.who,
                 posts=[one.post],
@@ -194,7 +201,7 @@ def nominate_several(
             )
 
 
-def describe(
+def update_candidate_profile(
     *,
     number: str,
     order: int,
@@ -211,9 +218,9 @@ def describe(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        row, state = _candidate(held, order), held.state
+        row, state = _get_candidate_or_404(held, order), held.state
         before = (row.speech, [(one.text, one.due_on) for one in row.pledges.all()])
-        said = [(clean_required_line(text, 120, _("请写承诺的内容。")), day) for text, day in pledges[:MOST_PLEDGES]]
+        said = [(clean_required_line(text, 120, _("请写承诺的内容。")), day) for text, day in pledges[:MAX_PLEDGES]]
         last = state.day + timedelta(days=366 * state.rules.term_years)
         require(
             all(day is None or state.day < day <= last for _text, day in said),
@@ -223,49 +230,51 @@ def describe(
         row.save(update_fields=["note", "speech"])
         row.pledges.all().delete()
         rows = Pledge.objects.bulk_create(Pledge(candidate=row, text=text, due_on=day) for text, day in said)
-        relatives = find_kin(held, row, kin)
+        relatives = list_related_candidates(held, row, kin)
         known = {one for pair in state.relatives if str(order) in pair for one in pair} - {str(order)}
         same = before == (row.speech, said) and woman == state.runners[str(order)].woman and known == set(relatives)
-        fact = {"woman": woman, "kin": relatives, "digest": candidate_digest(row, rows), "note_only": same}
+        fact = {"woman": woman, "kin": relatives, "digest": compute_candidate_digest(row, rows), "note_only": same}
         held.apply_entry("candidate_described", {"key": str(order), **fact})
 
 
-def check(
+def confirm_candidate_eligible(
     *, number: str, order: int, checker: str, by: Viewer, now: datetime, kin: Sequence[int] = (), key: str = ""
 ) -> None:
     """Record that a candidate was found eligible or, in a party election, confirmed by the higher body."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        row = _candidate(held, order)
-        why = against_age(row.person, held.state.day, of_age=True) if row.person else ""
+        row = _get_candidate_or_404(held, order)
+        why = describe_voter_ineligibility(row.person, held.state.day, of_age=True) if row.person else ""
         require(not why, why)
-        _check(held, row, checker, kin)
+        _record_eligibility_check(held, row, checker, kin)
         # A write-in was never nominated, so the checks made at nomination are made now.
         if row.proposer == _BY.BALLOT:
-            _set_apart(held, row)
-            _undo_checks(held, row)
+            _enforce_candidate_separation(held, row)
+            _lapse_conflicted_checks(held, row)
         held.notify_people([row.person], f"经{row.checker}审查，您是正式候选人了。")
 
 
-def approve(*, number: str, orders: Sequence[int], checker: str, by: Viewer, now: datetime, key: str = "") -> None:
+def confirm_several_candidates(
+    *, number: str, orders: Sequence[int], checker: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Confirm several candidates as eligible at once, the most recommended first."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             for order in sorted(orders, key=lambda one: -preparing.count_recommendations(held.state, str(one))[0]):
-                check(number=number, order=order, checker=checker, by=by, now=now)
+                confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
 
 
-def withdraw(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a candidate withdrew, declined a seat or was found ineligible, with a public reason."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        row = _candidate(held, order)
+        row = _get_candidate_or_404(held, order)
         held.apply_entry(
             "candidate_withdrew", {"key": str(order), "reason": clean_required_line(reason, 120, _("请写为什么。"))}
         )
         row.withdrawn = True
         row.save(update_fields=["withdrawn"])
-        fill_vacancy(name_vacancy(row))
+        fill_vacancy(format_vacancy_key(row))
         held.notify_people([row.person], f"记下了您不再是候选人：{collapse_whitespace(reason)}")

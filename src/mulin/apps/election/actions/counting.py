@@ -15,10 +15,15 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.election.actions.holding import ElectionTransaction, Who, election_transaction, named
-from mulin.apps.election.life_events import name_vacancy
+from mulin.apps.election.actions.holding import (
+    ElectionTransaction,
+    PersonOrName,
+    election_transaction,
+    split_person_and_name,
+)
+from mulin.apps.election.life_events import format_vacancy_key
 from mulin.apps.election.models import Seat, Sheet, Table
-from mulin.apps.election.queries.file import table_digest
+from mulin.apps.election.queries.file import compute_table_digest
 from mulin.apps.election.rules import marks, paper_sums, voting
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
@@ -33,13 +38,13 @@ SCRUTINEER = Viewer(ref="scrutineer")
 CODE_LENGTH = 8
 
 
-def code_of(seat: Seat) -> str:
+def compute_seat_code(seat: Seat) -> str:
     """Return the access code printed for a seat at a counting table."""
     return canon.code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
-def _sit(held: ElectionTransaction, table: Table, role: str, who: Who) -> None:
-    person, name = named(who)
+def _create_table_seat(held: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
+    person, name = split_person_and_name(who)
     held.require_no_conflict(who)
     if person:
         require(not person.left_on, _("按登记，%(name)s 已经迁出或者去世。") % {"name": name})
@@ -54,17 +59,17 @@ def _sit(held: ElectionTransaction, table: Table, role: str, who: Who) -> None:
             said = _("%(name)s 已经是第 %(table)s 桌的%(role)s，一个人只能坐一个位子。")
             raise Refusal(said % {"name": name, "table": other.table.order, "role": other.get_role_display()})
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
-    seat.code_mac = tokens.compute_mac("seat-code", canon.read_code(code_of(seat)))
+    seat.code_mac = tokens.compute_mac("seat-code", canon.read_code(compute_seat_code(seat)))
     seat.save()
 
 
-def seat_table(
+def create_counting_table(
     *,
     number: str,
-    caller: Who,
-    first: Who,
-    second: Who,
-    scrutineer: Who,
+    caller: PersonOrName,
+    first: PersonOrName,
+    second: PersonOrName,
+    scrutineer: PersonOrName,
     declared: bool,
     by: Viewer,
     now: datetime,
@@ -75,35 +80,37 @@ def seat_table(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        vote = voting.current(held.state, "voting", "counting")
+        vote = voting.get_running_vote(held.state, "voting", "counting")
         table = held.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
         for role, who in zip(Seat.Role.values, (caller, first, second, scrutineer), strict=True):
-            _sit(held, table, role, who)
+            _create_table_seat(held, table, role, who)
         require(declared, _("请问过每一位有没有近亲属当候选人。"))
         held.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
 
 
-def relieve(
-    *, number: str, seat: uuid.UUID, who: Who, declared: bool, by: Viewer, now: datetime, key: str = ""
+def replace_table_member(
+    *, number: str, seat: uuid.UUID, who: PersonOrName, declared: bool, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Give a counting table seat to another person, with a new access code that invalidates the old one."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        vote = voting.current(held.state, "voting", "counting")
+        vote = voting.get_running_vote(held.state, "voting", "counting")
         rows = Seat.objects.filter(table__election=held.row, table__vote=vote.number, uuid=seat)
         old = rows.filter(relieved=False).first()
         if old is None:
             raise Refusal(_("这个位子已经换过人了。"))
         require(declared, _("请问过每一位有没有近亲属当候选人。"))
         rows.update(relieved=True)
-        fill_vacancy(name_vacancy(old))
-        _sit(held, old.table, old.role, who)
+        fill_vacancy(format_vacancy_key(old))
+        _create_table_seat(held, old.table, old.role, who)
         held.apply_entry("seat_relieved", {"table": old.table.order, "role": old.role})
 
 
 @contextmanager
-def _at_table(seat: Seat, roles: tuple[str, ...], now: datetime, key: str = "") -> Iterator[ElectionTransaction]:
+def _lock_election_for_seat(
+    seat: Seat, roles: tuple[str, ...], now: datetime, key: str = ""
+) -> Iterator[ElectionTransaction]:
     """Lock the election of an active seat with one of these roles; the caller has checked the seat's code."""
     with election_transaction(
         seat.table.election.thread.number, by=SCRUTINEER, now=now, key=key, check_permission=False
@@ -114,12 +121,12 @@ def _at_table(seat: Seat, roles: tuple[str, ...], now: datetime, key: str = "") 
         yield held
 
 
-def _need_single_ballots(held: ElectionTransaction, seat: Seat) -> None:
+def _require_per_ballot_entry(held: ElectionTransaction, seat: Seat) -> None:
     on_paper = held.state.votes[-1].on_paper
     require(seat.table.order not in on_paper, _("这一桌在纸上计票，只录合计。"))
 
 
-def take_seat(*, seat: Seat, device: str) -> None:
+def bind_seat_to_device(*, seat: Seat, device: str) -> None:
     """Bind a counting seat to the device that showed its code, refusing any other device from then on."""
     # One conditional update, so that two devices cannot both claim the seat.
     if not Seat.objects.filter(pk=seat.pk, device__in=("", device)).update(device=device):
@@ -131,53 +138,58 @@ def take_seat(*, seat: Seat, device: str) -> None:
         raise Refusal(_("这个口令已经在另一台设备上入座了。") + how)
 
 
-def leave_seat(*, seat: Seat) -> None:
+def unbind_seat_from_device(*, seat: Seat) -> None:
     """Release a counting seat from its device, so that its code works on another."""
     Seat.objects.filter(pk=seat.pk).update(device="")
 
 
-def free_seat(*, seat: Seat, role: str, now: datetime) -> None:
+def release_typist_device(*, seat: Seat, role: str, now: datetime) -> None:
     """Let a typist continue on another device; only the scrutineer may allow this, not the election's staff."""
-    with _at_table(seat, (Seat.Role.SCRUTINEER,), now):
+    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now):
         seat.table.seats.filter(role=role, role__in=TYPISTS).update(device="")
 
 
-def last_typed(seat: Seat) -> int:
+def get_last_typed_ballot_number(seat: Seat) -> int:
     """Return the number of the last ballot that a typist entered, or 0."""
     rows = Sheet.objects.filter(table=seat.table).exclude(**{seat.role: ""}).order_by("-number")
     return rows.values_list("number", flat=True).first() or 0
 
 
-def _text(ballot: tally.Ballot, reading: tally.Reading) -> str:
+def _serialize_checked_reading(ballot: tally.Ballot, reading: tally.Reading) -> str:
     try:
         ballot.check(reading)
     except ValueError as error:
         raise Refusal(_("录的内容和这次的选票对不上，请重新打开这一页。")) from error
-    return marks.write(reading)
+    return marks.serialize_ballot_reading(reading)
 
 
-def type_sheets(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datetime) -> None:
+def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datetime) -> None:
     """Store a typist's readings by the number pencilled on each ballot; repeating a reading changes nothing.
 
     A typist may correct a ballot until the other typist has entered it too; then only the scrutineer can.
     """
-    with _at_table(seat, TYPISTS, now) as held:
-        _need_single_ballots(held, seat)
-        vote, last = voting.current(held.state, "counting"), last_typed(seat)
+    with _lock_election_for_seat(seat, TYPISTS, now) as held:
+        _require_per_ballot_entry(held, seat)
+        vote, last = voting.get_running_vote(held.state, "counting"), get_last_typed_ballot_number(seat)
         there = {one.number: one for one in seat.table.sheets.filter(number__in=readings)}
         typed = []
         for number, reading in sorted(readings.items()):
-            text, facts = _text(vote.ballot, reading), {"n": number, "next": last + 1, "all": vote.papers.returned}
+            text, facts = (
+                _serialize_checked_reading(vote.ballot, reading),
+                {"n": number, "next": last + 1, "all": vote.papers.returned},
+            )
             sheet = there.get(number) or Sheet(table=seat.table, number=number)
             if getattr(sheet, seat.role) == text:
                 continue
-            voting.need_open_table(held.state, seat.table.order)
+            voting.require_open_table(held.state, seat.table.order)
             require(number <= vote.papers.returned, _("一共只收回 %(all)s 张票，没有第 %(n)s 张。") % facts)
             require(0 < number <= last + 1, _("第 %(next)s 张还没有录，不能先录第 %(n)s 张。") % facts)
             require(not (sheet.first and sheet.second), _("第 %(n)s 张两个人都录过了。要改，请找监票人。") % facts)
             setattr(sheet, seat.role, text)
             if sheet.first and sheet.second:
-                differ = tally.differences(vote.ballot, marks.read(sheet.first), marks.read(sheet.second))
+                differ = tally.differences(
+                    vote.ballot, marks.parse_ballot_reading(sheet.first), marks.parse_ballot_reading(sheet.second)
+                )
                 sheet.agreed = "" if differ else sheet.first
             typed.append(sheet)
             last = max(last, number)
@@ -185,24 +197,24 @@ def type_sheets(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datet
         Sheet.objects.bulk_create(one for one in typed if one.number not in there)
 
 
-def decide(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, key: str = "") -> None:
+def rule_on_ballot(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, key: str = "") -> None:
     """Store the scrutineer's reading of a paper ballot, which overrides the typists even where they agree."""
-    with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if held.is_replay:
             return
-        _need_single_ballots(held, seat)
-        text = _text(voting.current(held.state, "counting").ballot, reading)
+        _require_per_ballot_entry(held, seat)
+        text = _serialize_checked_reading(voting.get_running_vote(held.state, "counting").ballot, reading)
         rows = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
         require(rows.update(agreed=text, decided=True), _("第 %(n)s 张要等两个人都录了才能定。") % {"n": number})
         held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
 
 
-def strike_last(*, seat: Seat, number: int, now: datetime, key: str = "") -> None:
+def delete_last_typed_ballot(*, seat: Seat, number: int, now: datetime, key: str = "") -> None:
     """Let the scrutineer delete a table's last ballot, which was typed although no such paper exists."""
-    with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if held.is_replay:
             return
-        _need_single_ballots(held, seat)
+        _require_per_ballot_entry(held, seat)
         last = seat.table.sheets.order_by("-number").first()
         if last is None or last.number != number:
             raise Refusal(_("第 %(n)s 张不是最后一张。") % {"n": number})
@@ -210,12 +222,12 @@ def strike_last(*, seat: Seat, number: int, now: datetime, key: str = "") -> Non
         last.delete()
 
 
-def close_table(*, seat: Seat, now: datetime, key: str = "") -> None:
+def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Close a counting table once every ballot has an agreed reading."""
-    with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if held.is_replay:
             return
-        _need_single_ballots(held, seat)
+        _require_per_ballot_entry(held, seat)
         if one := seat.table.sheets.filter(agreed="").order_by("number").first():
             said = (
                 _("第 %(n)s 张两人录得不一样，还没有定。")
@@ -225,38 +237,45 @@ def close_table(*, seat: Seat, now: datetime, key: str = "") -> None:
             raise Refusal(said % {"n": one.number})
         held.apply_entry(
             "table_closed",
-            {"table": seat.table.order, "papers": seat.table.sheets.count(), "digest": table_digest(seat.table)},
+            {
+                "table": seat.table.order,
+                "papers": seat.table.sheets.count(),
+                "digest": compute_table_digest(seat.table),
+            },
         )
 
 
-def reopen_table(*, seat: Seat, now: datetime, key: str = "") -> None:
+def reopen_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Reopen a closed counting table, because a ballot was found or a sum does not add up."""
-    with _at_table(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if not held.is_replay:
             held.apply_entry("table_reopened", {"table": seat.table.order})
-            seat.table.sheets.filter(number=paper_sums.SHEET).delete()  # both enter the sums anew
+            seat.table.sheets.filter(number=paper_sums.TOTALS_SHEET_NUMBER).delete()  # both enter the sums anew
 
 
-def enter_sums(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime) -> None:
+def enter_paper_totals(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime) -> None:
     """Store a typist's copy of the signed tally sheet; it is correctable until both agree, closing the table."""
-    with _at_table(seat, TYPISTS, now) as held:
-        sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_sums.SHEET)
+    with _lock_election_for_seat(seat, TYPISTS, now) as held:
+        sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_sums.TOTALS_SHEET_NUMBER)
         if getattr(sheet, seat.role) == sums.text:
             return
-        vote = voting.need_open_table(held.state, seat.table.order)
+        vote = voting.require_open_table(held.state, seat.table.order)
         require(seat.table.order in vote.on_paper, _("这一桌逐张录入，不录合计。"))
         left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
         said = _("收回的票里，别的桌没有计的只有 %(left)s 张，这里写了 %(papers)s 张。请核对。")
         require(sums.papers <= left, said % {"left": left, "papers": sums.papers})
-        paper_sums.add_up(vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name)
+        paper_sums.convert_paper_totals(vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name)
         setattr(sheet, seat.role, sums.text)
         entries = [
-            paper_sums.list_figures(vote.ballot, paper_sums.read(one)) for one in (sheet.first, sheet.second) if one
+            paper_sums.flatten_paper_totals(vote.ballot, paper_sums.parse_paper_totals(one))
+            for one in (sheet.first, sheet.second)
+            if one
         ]
         if len(entries) == len(TYPISTS) and entries[0] == entries[1]:
             sheet.agreed = sheet.first
         sheet.save()
         if sheet.agreed:
             held.apply_entry(
-                "table_closed", {"table": seat.table.order, "papers": sums.papers, "digest": table_digest(seat.table)}
+                "table_closed",
+                {"table": seat.table.order, "papers": sums.papers, "digest": compute_table_digest(seat.table)},
             )

@@ -30,7 +30,7 @@ STYLE = DateWordingStyle(
 )
 
 
-def get_slot(held: ElectionTransaction) -> Slot:
+def get_election_slot(held: ElectionTransaction) -> Slot:
     """Return the time and room of the vote."""
     return Slot(held.state.starts_at, place=held.state.room)
 
@@ -59,7 +59,7 @@ def find_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     yield from Voter.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
-def announce_date(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
+def notify_election_date_change(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
     """Tell those concerned."""
     with translation.override("zh-hans"):
         subject = AppointmentSubject(

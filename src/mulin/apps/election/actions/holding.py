@@ -12,10 +12,10 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import concerned
-from mulin.apps.election.queries.file import JOINS, File
+from mulin.apps.election.policies import list_household_candidacies
+from mulin.apps.election.queries.file import ELECTION_RELATIONS, ElectionFile
 from mulin.apps.election.rules import fold
-from mulin.apps.election.rules.state import State
+from mulin.apps.election.rules.state import ElectionState
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import audience
@@ -30,10 +30,10 @@ from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import EntryData, RegisterWriter
 from mulin.core.refusals import Refusal, require
 
-Who = Person | str  # a resident, or somebody known by name only
+PersonOrName = Person | str  # a resident, or somebody known by name only
 
 
-def columns(state: State) -> dict[str, Any]:
+def build_election_columns(state: ElectionState) -> dict[str, Any]:
     """Return the column values of an election's row that derive from its state."""
     return {name: getattr(state, name) for name in ("starts_at", "room", "phase", "due_on")} | {
         "listed_on": state.find_first_posting_date("list")
@@ -41,7 +41,7 @@ def columns(state: State) -> dict[str, Any]:
 
 
 @dataclass
-class ElectionTransaction(File, FoldedTransaction[State]):
+class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
     """A locked election with its state."""
 
     @property
@@ -49,13 +49,17 @@ class ElectionTransaction(File, FoldedTransaction[State]):
         """Return the election's thread."""
         return self.row.thread
 
-    def check_entry(self, entry: EntryData) -> State:
+    def check_entry(self, entry: EntryData) -> ElectionState:
         """Apply the election's rules."""
-        return fold.step(self.state, entry)
+        return fold.apply_election_entry(self.state, entry)
 
-    def project_entry(self, _entry: EntryData, before: State, /) -> None:
+    def project_entry(self, _entry: EntryData, before: ElectionState, /) -> None:
         """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
-        changed = {name: value for name, value in columns(self.state).items() if getattr(self.row, name) != value}
+        changed = {
+            name: value
+            for name, value in build_election_columns(self.state).items()
+            if getattr(self.row, name) != value
+        }
         for name, value in changed.items():
             setattr(self.row, name, value)
         self.row.save(update_fields=changed)
@@ -67,10 +71,10 @@ class ElectionTransaction(File, FoldedTransaction[State]):
                 [self.candidates[key].person for key in keys], "这次投票作废了，要重新投，您还是候选人。"
             )
 
-    def require_no_conflict(self, who: Who) -> None:
+    def require_no_conflict(self, who: PersonOrName) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""
-        person, name = named(who)
-        one = concerned(name, str(person.uuid) if person else "").filter(election=self.row).first()
+        person, name = split_person_and_name(who)
+        one = list_household_candidacies(name, str(person.uuid) if person else "").filter(election=self.row).first()
         if one is None:
             return
         if one.name == name:
@@ -98,7 +102,7 @@ class ElectionTransaction(File, FoldedTransaction[State]):
         )
 
 
-def named(who: Who) -> tuple[Person | None, str]:
+def split_person_and_name(who: PersonOrName) -> tuple[Person | None, str]:
     """Return the person record, if there is one, and the name of a resident or of somebody known by name only."""
     return (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 60))
 
@@ -110,8 +114,8 @@ def election_transaction(
     """Lock an election for somebody who runs it; without `check_permission` the caller checks who may act."""
 
     def lock(writer: RegisterWriter) -> ElectionTransaction:
-        row = lock_row_or_404(Election, *JOINS, thread__number=number)
-        return ElectionTransaction(writer, fold.fold(writer.list_thread_entries(row.thread)), row)
+        row = lock_row_or_404(Election, *ELECTION_RELATIONS, thread__number=number)
+        return ElectionTransaction(writer, fold.compute_election_state(writer.list_thread_entries(row.thread)), row)
 
     def authorize(held: ElectionTransaction) -> None:
         if by.ref != SYSTEM.ref:
@@ -121,6 +125,6 @@ def election_transaction(
         yield held
 
 
-def need_live(held: ElectionTransaction) -> None:
+def require_election_ongoing(held: ElectionTransaction) -> None:
     """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
-    require(not held.state.over, fold.OVER)
+    require(not held.state.over, fold.ELECTION_OVER_MESSAGE)

@@ -10,13 +10,13 @@ from django.db.models import Q
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.date_notices import announce_date, get_slot
-from mulin.apps.election.actions.holding import ElectionTransaction, columns, election_transaction
-from mulin.apps.election.actions.voters import against_age, find_registered
+from mulin.apps.election.actions.date_notices import get_election_slot, notify_election_date_change
+from mulin.apps.election.actions.holding import ElectionTransaction, build_election_columns, election_transaction
+from mulin.apps.election.actions.voters import describe_voter_ineligibility, find_already_registered
 from mulin.apps.election.models import Election, Voter
-from mulin.apps.election.policies import ENDED, VERB, recused
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_recusing_candidacies
 from mulin.apps.election.rules import preparing
-from mulin.apps.election.rules.usual import Rules
+from mulin.apps.election.rules.usual import ElectionRules
 from mulin.core.events import MeetingCalled
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -40,7 +40,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 
-def _when(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
+def _clean_date_and_room(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
     require(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
     name = clean_required_line(room, 80, _("请写在哪里选。"))
     if starts_at > now:
@@ -48,7 +48,7 @@ def _when(starts_at: datetime, room: str, place_path: str, now: datetime) -> dic
     return {"starts_at": starts_at.isoformat(), "room": name}
 
 
-def _convene(held: ElectionTransaction, now: datetime) -> None:
+def _convene_representatives(held: ElectionTransaction, now: datetime) -> None:
     """Call the representatives' meeting, listing them as at this election's last meeting, else from their group."""
     row, before = held.row, held.row.meeting
     how: dict[str, Any] = {"by": held.convenor, "now": now}
@@ -76,16 +76,16 @@ def _convene(held: ElectionTransaction, now: datetime) -> None:
     row.save(update_fields=["meeting"])
 
 
-def _enrol_members(held: ElectionTransaction) -> None:
+def _register_branch_members(held: ElectionTransaction) -> None:
     """Start a party election's voter register with the adults who belong to the branch on election day."""
     day = held.state.day
     rows = held.row.group.memberships.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
     people = dict.fromkeys(one.person for one in rows.select_related("person").order_by("pk"))
-    taken = find_registered(held, list(people))
+    taken = find_already_registered(held, list(people))
     Voter.objects.bulk_create(
         Voter(election=held.row, person=one, name=one.name, ground=Voter.Ground.MEMBER)
         for one in people
-        if one.pk not in taken and not against_age(one, day, of_age=True)
+        if one.pk not in taken and not describe_voter_ineligibility(one, day, of_age=True)
     )
 
 
@@ -102,24 +102,24 @@ def open_election(
     key: str = "",
 ) -> Election:
     """Open the election of a group's head, deputies and members, with a meeting if representatives elect."""
-    require_permission_at(by, VERB, group.place_path)
+    require_permission_at(by, RUN_PERMISSION, group.place_path)
     place = find_community_of_path(group.place_path)
-    rules: Rules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
+    rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
     if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
         raise Refusal(_("%(group)s不能按“%(rules)s”来选。") % {"group": group.title, "rules": rules.name})
     fact: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
-    fact |= _when(starts_at, room, place.path, now)
+    fact |= _clean_date_and_room(starts_at, room, place.path, now)
     if rules.recommends:
         fact["blank_lines"] = True
-    state = preparing.opened(fact)
+    state = preparing.build_initial_election_state(fact)
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Election.objects.get(thread__number=earlier)
         # The group's lock keeps two requests from both passing the check for a running election.
         lock_row(Group, pk=group.pk)
-        if other := Election.objects.filter(group=group).exclude(phase__in=ENDED).first():
+        if other := Election.objects.filter(group=group).exclude(phase__in=ENDED_PHASES).first():
             raise Refusal(_("%(title)s已经在办了：%(number)s。") % {"title": other, "number": other.thread.number})
-        row = Election(place=place, group=group, **columns(state))
+        row = Election(place=place, group=group, **build_election_columns(state))
         with translation.override("zh-hans"):
             title = str(row)
         row.thread = writer.open_thread(
@@ -138,29 +138,31 @@ def open_election(
             row.boxes.create(order=1, name="会场票箱")
             held.apply_entry("box_added", {"box": 1, "mobile": False})
         if rules.by_meeting:
-            _convene(held, now)
+            _convene_representatives(held, now)
         if rules.party:
-            _enrol_members(held)
+            _register_branch_members(held)
         idempotency.store_form_token_result(key, held.number)
     return row
 
 
-def _move(held: ElectionTransaction, when: dict[str, str]) -> None:
-    before = get_slot(held)
+def _apply_reschedule(held: ElectionTransaction, when: dict[str, str]) -> None:
+    before = get_election_slot(held)
     held.apply_entry("election_moved", when)
-    announce_date(held, before, get_slot(held))
+    notify_election_date_change(held, before, get_election_slot(held))
 
 
-def move(*, number: str, starts_at: datetime, room: str, by: Viewer, now: datetime, key: str = "") -> None:
+def reschedule_election(
+    *, number: str, starts_at: datetime, room: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Change an election's time or room; its meeting moves too, or is called anew if already over."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        _move(held, _when(starts_at, room, held.row.place.path, now))
+        _apply_reschedule(held, _clean_date_and_room(starts_at, room, held.row.place.path, now))
         if (meeting := held.row.meeting) is None:
             return
         if meeting.state in (*HELD_STATES, Meeting.State.CANCELLED):
-            _convene(held, now)
+            _convene_representatives(held, now)
         else:
             meetings.call_meeting(
                 number=meeting.thread.number,
@@ -174,7 +176,7 @@ def move(*, number: str, starts_at: datetime, room: str, by: Viewer, now: dateti
 
 def on_meeting_called(event: MeetingCalled) -> None:
     """Move an election along when its meeting gets another time or room."""
-    row = Election.objects.filter(meeting__thread__number=event.meeting).exclude(phase__in=ENDED).first()
+    row = Election.objects.filter(meeting__thread__number=event.meeting).exclude(phase__in=ENDED_PHASES).first()
     if row is None or row.meeting is None:
         return
     with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
@@ -182,17 +184,17 @@ def on_meeting_called(event: MeetingCalled) -> None:
             held.writer.list_thread_entries(row.meeting.thread)
         )  # its columns are not written yet
         if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
-            _move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
+            _apply_reschedule(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
 
 
-def refuse_candidate(meeting: Meeting, by: Viewer) -> None:
+def require_organiser_not_candidate(meeting: Meeting, by: Viewer) -> None:
     """Keep a candidate's household from running the election's meeting, whose list and sign-in decide who votes."""
     for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
-        stands = recused(by).filter(election=election).exists()
+        stands = list_recusing_candidacies(by).filter(election=election).exists()
         require(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 
 
-def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel an election, and its meeting too if that has not begun and has no other agenda item."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
@@ -200,7 +202,7 @@ def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = ""
         held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请写为什么取消。"))})
         personal.withdraw_pending_notes([number], now=now)  # nominations, proxies and the mobile box have ended with it
         if held.state.starts_at > now:
-            announce_date(held, get_slot(held), None, held.state.cancelled)
+            notify_election_date_change(held, get_election_slot(held), None, held.state.cancelled)
         else:
             appointments.cancel_pending_date_messages([number], now=now)
             held.notify_people(held.standing, f"取消了：{held.state.cancelled}")
@@ -209,12 +211,12 @@ def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = ""
             meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
 
 
-def put_up(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
+def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
     said, sha256 = clean_required_line(where, 200, _("请写贴在哪里。")), ""
     if photo:
         # The photo of a notice that names people is kept off the public web.
-        audience = Attachment.STAFF if kind in preparing.NAMING else Attachment.PUBLIC
+        audience = Attachment.STAFF if kind in preparing.NOTICES_NAMING_VOTERS else Attachment.PUBLIC
         try:
             sha256 = create_attachment(
                 held.row.thread, photo, role="notice", audience=audience, now=held.writer.now
@@ -225,7 +227,7 @@ def put_up(held: ElectionTransaction, kind: str, on: date, where: str, photo: by
     held.apply_entry("notice_hung", {"kind": kind, "on": on.isoformat(), "where": said, "photo": sha256, **listed})
 
 
-def hang(
+def post_election_notices(
     *,
     number: str,
     kind: str,
@@ -242,6 +244,6 @@ def hang(
         if not held.is_replay:
             kinds = list(dict.fromkeys([kind, *also]))
             # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
-            shown = next((one for one in kinds if one in preparing.NAMING), kind)
+            shown = next((one for one in kinds if one in preparing.NOTICES_NAMING_VOTERS), kind)
             for one in kinds:
-                put_up(held, one, on, where, photo if one == shown else None)
+                record_posted_notice(held, one, on, where, photo if one == shown else None)

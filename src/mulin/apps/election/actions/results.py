@@ -12,14 +12,14 @@ from django.db.models import Q
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.candidates import find_kin
+from mulin.apps.election.actions.candidates import list_related_candidates
 from mulin.apps.election.actions.holding import ElectionTransaction, election_transaction
-from mulin.apps.election.actions.opening import put_up
+from mulin.apps.election.actions.opening import record_posted_notice
 from mulin.apps.election.models import Candidate, Pledge
 from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.eligibility import against_offices
-from mulin.apps.election.queries.file import UNKNOWN, candidate_digest, spelling_digest
-from mulin.apps.election.queries.write_ins import find_bearer, suggest_joins
+from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.queries.file import WRITE_IN_PREFIX, compute_candidate_digest, compute_spelling_digest
+from mulin.apps.election.queries.write_ins import find_write_in_person, suggest_spelling_merges
 from mulin.apps.election.rules import ballots, voting, wording
 from mulin.apps.election.rules.state import Pile, Vote
 from mulin.core.events import PledgeMade, PledgeTaken, publish_event
@@ -36,17 +36,17 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 
-A_DAY = timedelta(days=1)
+ONE_DAY = timedelta(days=1)
 
 
-def _write_in(held: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
+def _create_write_in_candidate(held: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
     """Create a candidate for a name written on ballots; a name shared with a candidate elects nobody.
 
     If exactly one voter or resident has the name, the candidate is linked to that person, who is then
     notified, is checked for age and household like any candidate, and gets any office won.
     """
     shared = any(build_name_key(one.name) == build_name_key(name) for one in held.candidates.values())
-    person = None if shared else find_bearer(held, name)
+    person = None if shared else find_write_in_person(held, name)
     why = (
         "分不清是哪一位"
         if shared
@@ -63,23 +63,23 @@ def _write_in(held: ElectionTransaction, name: str, *, woman: bool, barred: bool
         withdrawn=bool(why),
     )
     held.candidates[str(row.order)] = row
-    fact = {"key": str(row.order), "woman": woman, "barred": why, "digest": candidate_digest(row, [])}
-    return fact | ({"kin": kin} if (kin := find_kin(held, row, ())) else {})
+    fact = {"key": str(row.order), "woman": woman, "barred": why, "digest": compute_candidate_digest(row, [])}
+    return fact | ({"kin": kin} if (kin := list_related_candidates(held, row, ())) else {})
 
 
-def _join(held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str, str]:
+def _clean_spelling_merges(held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
     joined, key_of = dict(joins), held.build_write_in_resolver(vote)
-    alike = {(one.name, one.target) for one in suggest_joins(held, count.sums(held, vote))}
+    alike = {(one.name, one.target) for one in suggest_spelling_merges(held, count.compute_vote_totals(held, vote))}
     require(alike.issuperset(joins), _("只有读音相近的另选名字才能并在一起。"))
     apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
     require(apart, _("一个写法只能算给一个人，算给别人的写法不能再接收别的票。"))
-    return {spelling_digest(name): target for name, target in joined.items()}
+    return {compute_spelling_digest(name): target for name, target in joined.items()}
 
 
-def _keep_sheets(held: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
+def _store_tally_sheet_photos(held: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
     """Store the tally sheets' photos; a very small table's is for staff only, as it nearly reveals single ballots."""
-    kept, alone = {}, {tables[0] for tables in voting.pooled(vote) if len(tables) == 1}
+    kept, alone = {}, {tables[0] for tables in voting.pool_small_tables(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
         audience = Attachment.PUBLIC if table in alone else Attachment.STAFF
         kept[str(table)] = create_attachment(
@@ -88,7 +88,7 @@ def _keep_sheets(held: ElectionTransaction, vote: Vote, photos: Mapping[int, byt
     return kept
 
 
-def announce(
+def announce_vote_result(
     *,
     number: str,
     by: Viewer,
@@ -107,70 +107,79 @@ def announce(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        vote = voting.current(held.state, "counting")
-        require(not voting.against_result(vote), voting.against_result(vote))
-        vote = replace(vote, joined=_join(held, vote, joins) if joins else {})
+        vote = voting.get_running_vote(held.state, "counting")
+        require(not voting.describe_result_obstacle(vote), voting.describe_result_obstacle(vote))
+        vote = replace(vote, joined=_clean_spelling_merges(held, vote, joins) if joins else {})
         names = sorted(
-            {held.get_candidate_name(one.name) for one in count.sums(held, vote).lines if one.name.startswith(UNKNOWN)}
+            {
+                held.get_candidate_name(one.name)
+                for one in count.compute_vote_totals(held, vote).lines
+                if one.name.startswith(WRITE_IN_PREFIX)
+            }
         )
-        typed = count.list_spellings(held, vote) if names else {}
-        written = [_write_in(held, typed[name], woman=name in women, barred=name in barred) for name in names]
-        keys = {UNKNOWN + name: one["key"] for name, one in zip(names, written, strict=True)}
+        typed = count.list_write_in_spellings(held, vote) if names else {}
+        written = [
+            _create_write_in_candidate(held, typed[name], woman=name in women, barred=name in barred) for name in names
+        ]
+        keys = {WRITE_IN_PREFIX + name: one["key"] for name, one in zip(names, written, strict=True)}
         vote = replace(vote, joined={digest: keys.get(target, target) for digest, target in vote.joined.items()})
-        piles = [voting.pile_facts(Pile(tables, count.sums(held, vote, tables))) for tables in voting.pooled(vote)]
-        more = {"joined": vote.joined, "photos": _keep_sheets(held, vote, photos or {})}
+        piles = [
+            voting.serialize_pile(Pile(tables, count.compute_vote_totals(held, vote, tables)))
+            for tables in voting.pool_small_tables(vote)
+        ]
+        more = {"joined": vote.joined, "photos": _store_tally_sheet_photos(held, vote, photos or {})}
         held.apply_entry(
             "result_announced", {"piles": piles, "written": written, **{name: one for name, one in more.items() if one}}
         )
         if held.state.open_seats and not vote.recommending:
-            again = {key for _post, key in ballots.next_ballot(held.state).lines}
+            again = {key for _post, key in ballots.build_next_ballot(held.state).lines}
             held.notify_people(
                 [held.candidates[key].person for key in sorted(again)], "名额没有选满，下一次投票您还是候选人。"
             )
 
 
-def term_ends(day: date, years: int) -> date:
+def compute_last_day_in_office(day: date, years: int) -> date:
     """Return the last day of a term of office that begins on the given day.
 
-    >>> term_ends(date(2026, 12, 25), 5), term_ends(date(2028, 2, 29), 5)
+    >>> compute_last_day_in_office(date(2026, 12, 25), 5), compute_last_day_in_office(date(2028, 2, 29), 5)
     (datetime.date(2031, 12, 24), datetime.date(2033, 2, 28))
     """
     return day.replace(year=day.year + years, day=1) + timedelta(days=day.day - 2)
 
 
-def _list_old(held: ElectionTransaction, today: date) -> list[Office]:
+def _list_current_offices(held: ElectionTransaction, today: date) -> list[Office]:
     rows = held.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
     return list(rows.select_related("group", "person").order_by("pk"))
 
 
-def _end_old(held: ElectionTransaction, today: date, now: datetime) -> None:
+def _end_previous_offices(held: ElectionTransaction, today: date, now: datetime) -> None:
     """End the previous term's offices as of yesterday, since an office is still held on its last day."""
     group = held.row.group
-    for office in _list_old(held, today):
-        last = max(today - A_DAY, office.starts_on + A_DAY)
+    for office in _list_current_offices(held, today):
+        last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
         if office.ends_on is None or office.ends_on > last:
             end_office(office=office, on=last, by=SYSTEM, now=now)
             held.notify_people([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
     if held.state.rules.body == "committee":  # a branch keeps its members
         for one in group.memberships.filter(ends_on=None).select_related("person"):
             end_group_membership(
-                group=group, person=one.person, on=max(today - A_DAY, one.starts_on), by=SYSTEM, now=now
+                group=group, person=one.person, on=max(today - ONE_DAY, one.starts_on), by=SYSTEM, now=now
             )
 
 
-def _tell_meeting(held: ElectionTransaction, now: datetime) -> None:
+def _record_result_at_meeting(held: ElectionTransaction, now: datetime) -> None:
     meeting = held.row.meeting
     if meeting is None or meeting.state != Meeting.State.OPEN:
         return
     with translation.override("zh-hans"):
-        text = "当选：" + "；".join(f"{post}{names}" for post, names in plan.elected(held)) + "。"
+        text = "当选：" + "；".join(f"{post}{names}" for post, names in plan.list_elected_by_post(held)) + "。"
     for item in meeting.agenda.filter(about=held.number, disposition=""):
         meetings.record_item_result(
             number=meeting.thread.number, order=item.order, text=text, by=held.convenor, now=now
         )
 
 
-def begin_offices(
+def install_elected_officers(
     *,
     number: str,
     where: str,
@@ -186,19 +195,21 @@ def begin_offices(
         if held.is_replay:
             return
         today, group, rules = to_local_date(now), held.row.group, held.state.rules
-        put_up(held, "result", today, where, photo)
+        record_posted_notice(held, "result", today, where, photo)
         # The terms that end now are written down, so that they can go on if the result is set aside.
-        fact: dict[str, Any] = {"ended": {str(one.uuid): str(one.ends_on or "") for one in _list_old(held, today)}}
+        fact: dict[str, Any] = {
+            "ended": {str(one.uuid): str(one.ends_on or "") for one in _list_current_offices(held, today)}
+        }
         if rules.party:
             fact["approved_by"] = clean_required_line(
                 approved_by, 80, _("党组织的选举结果要经上级党委批准，请写批准单位和文号。")
             )
         held.apply_entry("offices_begun", {"vacant": vacant, **fact})
-        against = list(against_offices(held, today))
+        against = list(list_office_obstacles(held, today))
         require(not against, "".join(against))
-        _tell_meeting(held, now)
-        _end_old(held, today, now)
-        term: dict[str, Any] = {"starts_on": today, "ends_on": term_ends(today, rules.term_years)}
+        _record_result_at_meeting(held, now)
+        _end_previous_offices(held, today, now)
+        term: dict[str, Any] = {"starts_on": today, "ends_on": compute_last_day_in_office(today, rules.term_years)}
         names = Counter(
             build_name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys
         )
@@ -236,7 +247,7 @@ def on_pledge_taken(event: PledgeTaken) -> None:
     Pledge.objects.filter(uuid=event.pledge).update(number=event.number)
 
 
-def hand_over(*, number: str, on: date, by: Viewer, now: datetime, key: str = "") -> None:
+def record_handover(*, number: str, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the outgoing body handed its seals, files and accounts to the new one."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:

@@ -13,7 +13,13 @@ from uuid import UUID
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import ElectionTransaction, Who, election_transaction, named, need_live
+from mulin.apps.election.actions.holding import (
+    ElectionTransaction,
+    PersonOrName,
+    election_transaction,
+    require_election_ongoing,
+    split_person_and_name,
+)
 from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.rules import preparing, wording
 from mulin.apps.election.rules.usual import ADULT
@@ -34,11 +40,14 @@ GROUNDS = {
     "villagers": (Voter.Ground.HUKOU, Voter.Ground.AWAY, Voter.Ground.ADMITTED),
     "party": (Voter.Ground.MEMBER,),
 }
-BROUGHT, NOT_BROUGHT = "选举那天流动票箱上门，您不用去投票站。", "流动票箱不上门了，请您到投票站投票。"
+MOBILE_BOX_NOTICE, MOBILE_BOX_CANCELLED_NOTICE = (
+    "选举那天流动票箱上门，您不用去投票站。",
+    "流动票箱不上门了，请您到投票站投票。",
+)
 SAME_ROUND = timedelta(days=366)  # neighbouring communities vote on different days of one round of elections
 
 
-def against_age(person: Person, day: date, *, of_age: bool) -> str:
+def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> str:
     """Return why a person cannot vote on a day (under age, moved away or dead), or "" if nothing prevents it.
 
     Where the birth date is unknown, `of_age` says that somebody asked and confirmed the age.
@@ -55,7 +64,7 @@ def against_age(person: Person, day: date, *, of_age: bool) -> str:
     return ""
 
 
-def find_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
+def find_already_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
     """Return a refusal text, by person id, for those on this register or another for the same kind of body."""
     row, keys = held.row, [one.pk for one in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
@@ -74,15 +83,22 @@ def find_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict
     }
 
 
-def _changed(held: ElectionTransaction, by: int) -> None:
-    need_live(held)
-    preparing.need_open_register(held.state, held.writer.now)
+def _record_register_change(held: ElectionTransaction, by: int) -> None:
+    require_election_ongoing(held)
+    preparing.require_open_register(held.state, held.writer.now)
     if held.state.find_first_posting_date("list"):
         held.apply_entry("voters_changed", {"by": by})
 
 
-def enrol(
-    *, number: str, people: Sequence[Who], ground: str, by: Viewer, now: datetime, of_age: bool = False, key: str = ""
+def register_voters(
+    *,
+    number: str,
+    people: Sequence[PersonOrName],
+    ground: str,
+    by: Viewer,
+    now: datetime,
+    of_age: bool = False,
+    key: str = "",
 ) -> list[str]:
     """Add people to the voter register and return why any were left out; refuse if all were."""
     with election_transaction(number, by=by, now=now, key=key) as held:
@@ -90,19 +106,19 @@ def enrol(
             return []
         code, voters = held.state.rules.code, held.row.voters
         require(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
-        taken = find_registered(held, [one for one in people if isinstance(one, Person)])
+        taken = find_already_registered(held, [one for one in people if isinstance(one, Person)])
         doors: dict[int | None, str] = {}
         if code == "households":
             doors = dict(voters.filter(person__place__kind=Kind.DOOR).values_list("person__place", "name"))
         rows, left_out = [], []
-        for person, name in map(named, dict.fromkeys(people)):
+        for person, name in map(split_person_and_name, dict.fromkeys(people)):
             if person is None:
                 there = voters.filter(name=name, person=None).exists()
                 why = _("名单上已经有一位不在册的%(name)s。") % {"name": name} if there else ""
             elif person.place_id in doors and person.pk not in taken:
                 why = _("%(name)s 这一户的代表是%(other)s。") % {"name": name, "other": doors[person.place_id]}
             else:
-                why = taken.get(person.pk) or against_age(person, held.state.day, of_age=of_age)
+                why = taken.get(person.pk) or describe_voter_ineligibility(person, held.state.day, of_age=of_age)
             if why:
                 left_out.append(why)
                 continue
@@ -110,25 +126,25 @@ def enrol(
             if person and code == "households" and person.place.kind == Kind.DOOR:
                 doors[person.place_id] = name
         require(rows, "".join(left_out[:5]) or _("请选要登记的人。"))
-        _changed(held, len(rows))
+        _record_register_change(held, len(rows))
         Voter.objects.bulk_create(rows)
     return left_out
 
 
-def _voter(held: ElectionTransaction, voter: UUID) -> Voter:
+def _get_registered_voter(held: ElectionTransaction, voter: UUID) -> Voter:
     row = held.row.voters.select_related("person").filter(uuid=voter).first()
     if row is None:
         raise Refusal(_("这一位不在选民名单上。"))
     return row
 
 
-def strike(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
+def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a voter and end the proxies given or held; once the list is posted, the voter is notified."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        row = _voter(held, voter)
-        _changed(held, -1)
+        row = _get_registered_voter(held, voter)
+        _record_register_change(held, -1)
         givers = list(row.held.select_related("person"))
         if ended := len(givers) + (row.holder_id is not None):
             held.apply_entry("proxy_changed", {"by": -ended})
@@ -140,14 +156,14 @@ def strike(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = ""
         row.delete()
 
 
-def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, now: datetime, key: str = "") -> None:
+def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an absent voter has authorised another voter in writing to vote instead."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        rules, giver, taker = held.state.rules, _voter(held, voter), _voter(held, holder)
+        rules, giver, taker = held.state.rules, _get_registered_voter(held, voter), _get_registered_voter(held, holder)
         rule, facts = (
-            wording.cited(rules, "proxies"),
+            wording.format_rule_citation(rules, "proxies"),
             {"giver": giver.name, "name": taker.name, "n": taker.held.count()},
         )
         require(rules.proxies, rule)
@@ -168,11 +184,11 @@ def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, 
         held.notify_people([taker.person], f"{giver.name}委托您代为投票，请在您自己的投票站一起领票。")
 
 
-def take_back_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
+def revoke_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Revoke a voter's proxy, so that the voter votes in person."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            row = _voter(held, voter)
+            row = _get_registered_voter(held, voter)
             require(row.holder_id, _("这一位没有委托别人。"))
             held.apply_entry("proxy_changed", {"by": -1})
             taker = row.holder.person if row.holder else None
@@ -180,22 +196,22 @@ def take_back_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key:
             held.row.voters.filter(pk=row.pk).update(holder=None)
 
 
-def bring_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: datetime, key: str = "") -> None:
+def assign_mobile_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: datetime, key: str = "") -> None:
     """Assign a voter to a mobile ballot box, or with None back to the polling station; writes no entry."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        row = _voter(held, voter)
-        need_live(held)
-        preparing.need_open_register(held.state, now)
+        row = _get_registered_voter(held, voter)
+        require_election_ongoing(held)
+        preparing.require_open_register(held.state, now)
         require(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
         require(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)
         if row.box_id != (held.boxes[box].pk if box else None):
-            held.notify_people([row.person], BROUGHT if box else NOT_BROUGHT)
+            held.notify_people([row.person], MOBILE_BOX_NOTICE if box else MOBILE_BOX_CANCELLED_NOTICE)
 
 
-def object_to_list(
+def object_to_voter_list(
     *, number: str, person: Person | None, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
 ) -> None:
     """Record an objection to the posted voter list, from a resident or taken down by staff."""
@@ -213,8 +229,10 @@ def object_to_list(
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
 
-def rule_on(*, number: str, order: int, upheld: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Record the ruling on an objection to the voter list; `enrol` and `strike` change the list itself."""
+def rule_on_list_objection(
+    *, number: str, order: int, upheld: bool, text: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Record the ruling on an objection to the voter list; `register_voters` and `remove_voter` change the list itself."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return

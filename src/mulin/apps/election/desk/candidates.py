@@ -8,13 +8,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.election.actions import candidates as nominating
-from mulin.apps.election.desk.history import list_history
+from mulin.apps.election.desk.history import list_election_history
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
-from mulin.apps.election.policies import VERB
+from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import plan
-from mulin.apps.election.queries.eligibility import against_offices
-from mulin.apps.election.queries.file import read
+from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.queries.file import get_election_file_or_404
 from mulin.apps.election.rules import ballots, wording
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
@@ -41,28 +41,30 @@ STATES = {
 }
 
 
-def _find_state(one: plan.Standing) -> str:
+def _get_candidate_state(one: plan.CandidateRow) -> str:
     states = {"withdrawn": one.withdrawn, "elected": one.won, "checked": one.checked, "lapsed": one.lapsed}
     return next((name for name, holds in states.items() if holds), "unchecked")
 
 
-def _state_cell(one: plan.Standing) -> Cell:
-    word, style = STATES[_find_state(one)]
+def _build_state_cell(one: plan.CandidateRow) -> Cell:
+    word, style = STATES[_get_candidate_state(one)]
     return Cell(word, note=one.withdrawn or one.won, style=style)
 
 
-@declare_page_access(verb=VERB, post=True)
-def candidates(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def list_election_candidates(request: Request, number: str) -> HttpResponse:
     """List an election's candidates, with the actions to nominate and confirm them."""
-    file = read(number, request.viewer, "run")
+    file = get_election_file_or_404(number, request.viewer, "run")
     desk, state = ElectionDesk(request, file), file.state
     wanted = not state.over and not state.running and state.open_seats > 0
-    note = _("姓名和参选职务公开。候选人及同住的人须回避本次选举的工作。") + wording.describe_bars(state.rules)
-    rows = plan.standing(file)
+    note = _("姓名和参选职务公开。候选人及同住的人须回避本次选举的工作。") + wording.describe_eligibility_criteria(
+        state.rules
+    )
+    rows = plan.list_candidate_rows(file)
     several = desk.build_action(
         _("批量登记提名"),
         forms.NominationsForm,
-        nominating.nominate_several,
+        nominating.nominate_several_candidates,
         then=desk.url("keep"),
         offered=wanted,
         note=note + _("有同名的、互为近亲属的，登记后点名字补记。"),
@@ -72,28 +74,29 @@ def candidates(request: Request, number: str) -> HttpResponse:
     approve = desk.build_action(
         _("确定正式候选人"),
         forms.ApprovalForm,
-        nominating.approve,
+        nominating.confirm_several_candidates,
         then=desk.url("keep"),
         offered=wanted and not state.recommending and any(not (one.checked or one.withdrawn) for one in rows),
-        note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。") + wording.describe_bars(state.rules),
+        note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
+        + wording.describe_eligibility_criteria(state.rules),
         icon="shield-check",
     )
     nominate = desk.build_action(
         _("登记提名"),
         forms.NominationForm,
-        nominating.nominate,
+        nominating.nominate_candidate,
         offered=wanted,
         note=note,
         icon="plus",
     )
     listing = Listing(
         title=gettext_lazy("候选人"),
-        subtitle=plan.seats(state),
+        subtitle=plan.describe_election_seats(state),
         parent=desk.parent,
         rows=rows,
         columns=[
             Column(gettext_lazy("姓名"), lambda one: Cell(str(one.row), desk.url("candidate", one.row.order))),
-            Column(gettext_lazy("状态"), _state_cell),
+            Column(gettext_lazy("状态"), _build_state_cell),
             Column(gettext_lazy("参选职务"), "posts"),
             Column(gettext_lazy("性别"), lambda one: _("女") if one.woman else _("男"), sort="woman"),
             Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
@@ -106,7 +109,7 @@ def candidates(request: Request, number: str) -> HttpResponse:
                 "state",
                 _("状态"),
                 [(name, word) for name, (word, _style) in STATES.items()],
-                apply=lambda rows, ticked: [one for one in rows if _find_state(one) in ticked],
+                apply=lambda rows, ticked: [one for one in rows if _get_candidate_state(one) in ticked],
             ),
         ],
         export=Export(NOBODY),
@@ -115,21 +118,21 @@ def candidates(request: Request, number: str) -> HttpResponse:
         empty=_("还没有人被提名。"),
     )
     context = desk.build_context("candidates") | {
-        "against": [*ballots.against_candidates(state), *plan.against_names(file)]
+        "against": [*ballots.list_candidate_obstacles(state), *plan.list_ballot_name_obstacles(file)]
         if wanted
         else []
         if state.over
-        else list(against_offices(file, timezone.localdate())),
+        else list(list_office_obstacles(file, timezone.localdate())),
         "papers": [desk.build_printout_link(_("候选人公告"), "candidates")],
     }
     return serve_list(request, listing, "election/section_list.html", context)
 
 
-@declare_page_access(verb=VERB, post=True)
-def candidate(request: Request, number: str, order: int) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     """Show one candidate's staff page, with the eligibility check, pledges and withdrawal."""
-    file = read(number, request.viewer, "run")
-    one = next((one for one in plan.standing(file) if one.row.order == order), None)
+    file = get_election_file_or_404(number, request.viewer, "run")
+    one = next((one for one in plan.list_candidate_rows(file) if one.row.order == order), None)
     if one is None:
         raise Http404
     desk, state = ElectionDesk(request, file), file.state
@@ -137,19 +140,20 @@ def candidate(request: Request, number: str, order: int) -> HttpResponse:
     actions = {
         "check": desk.build_action(
             _("登记资格审查"),
-            forms.CheckForm,
-            nominating.check,
+            forms.EligibilityCheckForm,
+            nominating.confirm_candidate_eligible,
             about=one.row,
             then=desk.url("candidates"),
             offered=live and not (state.running or one.checked or state.recommending),
-            note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。") + wording.describe_bars(state.rules),
+            note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
+            + wording.describe_eligibility_criteria(state.rules),
             button=_("资格审查通过"),
             icon="shield-check",
         ),
         "describe": desk.build_action(
             _("编辑竞选承诺"),
-            forms.DescriptionForm,
-            nominating.describe,
+            forms.CandidateProfileForm,
+            nominating.update_candidate_profile,
             about=one.row,
             offered=live and not state.running,
             note=_("设想和承诺公开，并印在候选人公告上。"),
@@ -159,7 +163,7 @@ def candidate(request: Request, number: str, order: int) -> HttpResponse:
         "withdraw": desk.build_action(
             _("退出或取消资格"),
             forms.WithdrawalForm,
-            nominating.withdraw,
+            nominating.withdraw_candidate,
             about=one.row,
             offered=live,
             note=_("原因公开，不能撤回。选票已印的，这个名字不再计票。"),
@@ -176,9 +180,9 @@ def candidate(request: Request, number: str, order: int) -> HttpResponse:
             desk.build_context("candidates")
             | {
                 "one": one,
-                "status": _state_cell(one),
+                "status": _build_state_cell(one),
                 "to_check": actions["check"].offered,
-                "history": list_history(file, order),
+                "history": list_election_history(file, order),
             }
         ),
     )

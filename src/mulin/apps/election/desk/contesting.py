@@ -8,13 +8,13 @@ from mulin.apps.election.actions import contesting
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import contesting as forms
 from mulin.apps.election.forms.step import ReasonForm
-from mulin.apps.election.policies import oversees
+from mulin.apps.election.policies import may_oversee_election
 from mulin.core.workbench import Action
 
 
 def build_contest_actions(desk: ElectionDesk) -> dict[str, Action]:
     """Return the actions to object to a result, rule on that and recount; for the higher body also to annul."""
-    state, group, higher = desk.file.state, _("异议和纠正"), oversees(desk.request.viewer, desk.file.row)
+    state, group, higher = desk.file.state, _("异议和纠正"), may_oversee_election(desk.request.viewer, desk.file.row)
     hers = higher or not state.begun_on
     resting = not state.running and not state.cancelled
     offices = (
@@ -33,8 +33,8 @@ def build_contest_actions(desk: ElectionDesk) -> dict[str, Action]:
         ),
         "answer": desk.build_action(
             _("答复异议"),
-            forms.AnswerForm,
-            contesting.answer_objection,
+            forms.ResultRulingForm,
+            contesting.rule_on_result_objection,
             then=desk.url("keep"),
             offered=state.contested and hers,
             note=_("结果和原因公开，异议人会收到通知。需要重新计票或者认定无效的，先在“更多操作”里办，再来答复。"),
@@ -57,7 +57,7 @@ def build_contest_actions(desk: ElectionDesk) -> dict[str, Action]:
         actions["annul"] = desk.build_action(
             _("认定选举无效"),
             ReasonForm,
-            contesting.annul,
+            contesting.annul_election,
             then=desk.url("keep"),
             offered=bool(state.decided) and resting,
             note=_("原因公开，不能撤回。原来的票数仍然公布；名单和候选人保留，重新印票、投票。") + offices,

@@ -6,7 +6,7 @@ from functools import partial
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules.preparing import NOTICES
 from mulin.core.records.writing import EntryData
 from mulin.core.workbench import TimelineItem
@@ -42,7 +42,7 @@ TITLES = {
 }
 
 
-def _describe(file: File, line: EntryData) -> str:
+def _describe_history_entry(file: ElectionFile, line: EntryData) -> str:
     facts = line.payload
     if line.verb == "notice_hung":
         parts = [str(NOTICES[facts["kind"]]), facts["where"]]
@@ -53,7 +53,7 @@ def _describe(file: File, line: EntryData) -> str:
     return " · ".join(filter(None, [*parts, facts.get("reason"), facts.get("approved_by")]))
 
 
-def list_history(file: File, candidate: int | None = None) -> list[TimelineItem]:
+def list_election_history(file: ElectionFile, candidate: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an election or of one candidate, leaving out rulings on single ballots."""
 
     def keep(line: EntryData) -> bool:
@@ -61,4 +61,4 @@ def list_history(file: File, candidate: int | None = None) -> list[TimelineItem]
             return line.verb != "ballot_decided"
         return line.verb.startswith("candidate_") and line.payload["key"] == str(candidate)
 
-    return build_register_timeline(file.row.thread, TITLES, describe=partial(_describe, file), keep=keep)
+    return build_register_timeline(file.row.thread, TITLES, describe=partial(_describe_history_entry, file), keep=keep)

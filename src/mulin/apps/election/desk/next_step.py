@@ -8,9 +8,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.desk.step_actions import ElectionDesk
-from mulin.apps.election.policies import oversees
-from mulin.apps.election.queries.eligibility import against_offices
-from mulin.apps.election.rules.state import State, Vote
+from mulin.apps.election.policies import may_oversee_election
+from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.workbench import Link
 
 
@@ -22,7 +22,7 @@ class NextStep:
     target: str | Link = ""
 
 
-def _find_list_step(desk: ElectionDesk) -> NextStep:
+def _find_voter_list_step(desk: ElectionDesk) -> NextStep:
     file, state = desk.file, desk.file.state
     if any(one.upheld is None for one in state.list_objections.values()):
         return NextStep(_("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.url("register", do="ruling"), "scale"))
@@ -43,7 +43,7 @@ def _find_candidates_step(desk: ElectionDesk) -> NextStep:
     return NextStep(_("登记提名，完成资格审查。"), Link(_("确定候选人"), desk.url("candidates"), "users-round"))
 
 
-def _find_ballots_step(state: State) -> NextStep:
+def _find_ballots_step(state: ElectionState) -> NextStep:
     if all(state.boxes.values()):
         return NextStep(_("设置投票站，办完委托，再确定选票。"), "box")
     if state.recommending:
@@ -51,7 +51,7 @@ def _find_ballots_step(state: State) -> NextStep:
     return NextStep(_("缺额另行选举，确定并打印选票。") if state.decided else _("确定并打印选票。"), "print")
 
 
-def _find_boxes_step(state: State, vote: Vote) -> NextStep:
+def _find_boxes_step(state: ElectionState, vote: Vote) -> NextStep:
     if vote.boxes.keys() == state.boxes.keys():
         return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")
     if not state.rules.in_hall and len(vote.seals) < len(state.boxes):
@@ -73,7 +73,7 @@ def _find_count_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
 
 def _find_offices_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
-    if any(against_offices(desk.file, timezone.localdate())):
+    if any(list_office_obstacles(desk.file, timezone.localdate())):
         said = _("当选的人里有人还不能上任：审查资格，或者登记退出。")
         return NextStep(said, Link(_("确定候选人"), desk.url("candidates"), "users-round"))
     if state.open_seats:
@@ -82,13 +82,13 @@ def _find_offices_step(desk: ElectionDesk) -> NextStep:
     return NextStep(party if state.rules.party else _("打印并张贴选举结果公告。"), "offices")
 
 
-def _find_answering_step(desk: ElectionDesk) -> NextStep:
-    if desk.file.state.begun_on and not oversees(desk.request.viewer, desk.file.row):
+def _find_objection_step(desk: ElectionDesk) -> NextStep:
+    if desk.file.state.begun_on and not may_oversee_election(desk.request.viewer, desk.file.row):
         return NextStep(_("对结果的异议等街道（乡镇）答复。"))
     return NextStep(_("答复对结果的异议。需要重新计票的，在“更多操作”里。"), "answer")
 
 
-def find_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:
+def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:
     """Return an election's next step, which is empty only once the election is over and handed over."""
     state = desk.file.state
     if vote := state.running:
@@ -96,10 +96,10 @@ def find_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> Next
             return NextStep(_("各桌已计完，张数相符，可以公布票数。"), "announce")
         return _find_boxes_step(state, vote) if step == "boxes" else _find_count_step(desk, vote, section)
     if state.contested:
-        return _find_answering_step(desk)
+        return _find_objection_step(desk)
     if state.over:
         return NextStep(_("上一届向新一届移交工作。"), "handed") if state.awaits_handover else NextStep("")
     if step == "offices" or (state.may_leave_vacant and any(state.seated.values())):
         return _find_offices_step(desk)
-    preparing = {"list": _find_list_step, "candidates": _find_candidates_step}
+    preparing = {"list": _find_voter_list_step, "candidates": _find_candidates_step}
     return preparing[step](desk) if step in preparing else _find_ballots_step(state)

@@ -13,14 +13,14 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions import opening
-from mulin.apps.election.desk.history import list_history
-from mulin.apps.election.desk.record import serve_election
+from mulin.apps.election.desk.history import list_election_history
+from mulin.apps.election.desk.record import serve_election_section
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms.opening import ElectionForm
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import ENDED, VERB, run_by
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_runnable_elections
 from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import elections, read
+from mulin.apps.election.queries.file import get_election_file_or_404, list_visible_elections
 from mulin.core.exports import NOBODY
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.pages import Request, declare_page_access
@@ -47,24 +47,31 @@ STATES = {"preparing": "state state--waiting", "done": "state state--done", "can
 RECUSED = _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。")
 
 
-def _phase_cell(row: Election | None) -> Cell:
+def _build_phase_cell(row: Election | None) -> Cell:
     return Cell(row.get_phase_display(), style=STATES.get(row.phase, "state state--doing")) if row else Cell()
 
 
-def _election_cell(row: Election, hers: set[int]) -> Cell:
+def _build_election_cell(row: Election, hers: set[int]) -> Cell:
     href = reverse("election:keep" if row.pk in hers else "election:election", args=[row.thread.number])
     return Cell(str(row), href, row.thread.number if row.pk in hers else RECUSED)
 
 
-def _list_terms(request: Request, hers: set[int], **common: Any) -> Listing:
+def _build_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
     by, today = request.viewer, timezone.localdate()
     held = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
-    groups = Group.objects.filter(by.build_scope_filter(VERB), kind=GroupKind.COMMITTEE, ended_on=None)
-    latest = {row.group_id: row for row in elections(by).filter(by.build_scope_filter(VERB, "place__path")).reverse()}
+    groups = Group.objects.filter(by.build_scope_filter(RUN_PERMISSION), kind=GroupKind.COMMITTEE, ended_on=None)
+    latest = {
+        row.group_id: row
+        for row in list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")).reverse()
+    }
 
     def latest_cell(group: Group) -> Cell:
         row = latest.get(group.pk)
-        return Cell(timezone.localdate(row.starts_at), _election_cell(row, hers).href) if row else Cell(_("暂无记录"))
+        return (
+            Cell(timezone.localdate(row.starts_at), _build_election_cell(row, hers).href)
+            if row
+            else Cell(_("暂无记录"))
+        )
 
     return Listing(
         rows=groups.annotate(until=Min("offices__ends_on", filter=held)).order_by("place_path", "pk"),
@@ -72,19 +79,19 @@ def _list_terms(request: Request, hers: set[int], **common: Any) -> Listing:
             Column(_("组织名称"), "title", sort="place_path"),
             Column(_("任期到"), lambda group: group.until or _("未登记"), sort="until"),
             Column(_("最近的选举"), latest_cell),
-            Column(_("状态"), lambda group: _phase_cell(latest.get(group.pk))),
+            Column(_("状态"), lambda group: _build_phase_cell(latest.get(group.pk))),
         ],
         filters=[SearchFilter(_("组织名称"), ["name"], storable=True)],
         **common,
     )
 
 
-@declare_page_access(verb=VERB)
-def desk(request: Request) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION)
+def list_managed_elections(request: Request) -> HttpResponse:
     """List the elections in the viewer's places or, with `?view=terms`, each committee's end of term."""
     by = request.viewer
-    hers = set(run_by(by).values_list("pk", flat=True))
-    running = "&".join(f"phase={phase}" for phase in Election.Phase.values if phase not in ENDED)
+    hers = set(list_runnable_elections(by).values_list("pk", flat=True))
+    running = "&".join(f"phase={phase}" for phase in Election.Phase.values if phase not in ENDED_PHASES)
     common: dict[str, Any] = {
         "title": _("换届选举"),
         "views": [
@@ -98,14 +105,14 @@ def desk(request: Request) -> HttpResponse:
         "primary": Link(_("发起换届选举"), reverse("election:new"), "plus"),
     }
     if request.GET.get("view") == "terms":
-        return serve_list(request, _list_terms(request, hers, **common))
-    places = [(one.code, one.title) for one in list_permitted_communities(by, VERB)]
+        return serve_list(request, _build_terms_listing(request, hers, **common))
+    places = [(one.code, one.title) for one in list_permitted_communities(by, RUN_PERMISSION)]
     listing = Listing(
-        rows=elections(by).filter(by.build_scope_filter(VERB, "place__path")),
+        rows=list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")),
         columns=[
-            Column(_("选举"), partial(_election_cell, hers=hers)),
+            Column(_("选举"), partial(_build_election_cell, hers=hers)),
             Column(_("编号"), "thread__number", shown=False),
-            Column(_("状态"), _phase_cell, sort="phase"),
+            Column(_("状态"), _build_phase_cell, sort="phase"),
             Column(_("投票时间"), "starts_at", sort="starts_at"),
             Column(_("地点"), "room"),
             Column(_("下一步时限"), lambda row: build_due_cell(row.due_on, timezone.localdate()), sort="due_on"),
@@ -122,12 +129,12 @@ def desk(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=VERB, post=True)
-def new(request: Request) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def start_election(request: Request) -> HttpResponse:
     """Show and process the form that opens an election."""
     by = request.viewer
     groups = Group.objects.filter(
-        by.build_scope_filter(VERB), kind__in=(GroupKind.COMMITTEE, GroupKind.BRANCH), ended_on=None
+        by.build_scope_filter(RUN_PERMISSION), kind__in=(GroupKind.COMMITTEE, GroupKind.BRANCH), ended_on=None
     )
 
     def open_election(form: ElectionForm) -> str:
@@ -143,25 +150,25 @@ def new(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("换届选举"), url=reverse("election:desk")), action)
 
 
-@declare_page_access(verb=VERB, post=True)
-def keep(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def manage_election(request: Request, number: str) -> HttpResponse:
     """Show an election's staff page, with its results, calendar and history."""
-    file = read(number, request.viewer, "run")
+    file = get_election_file_or_404(number, request.viewer, "run")
 
     def build_context(_seats: object) -> dict[str, Any]:
         return {
-            "dates": plan.dates(file.state),
-            "unhung": plan.unhung(file.state, timezone.localdate()),
-            "reports": count.reports(file)[-1:],
-            "elected": plan.elected(file),
-            "rulings": count.list_rulings(file),
-            "history": list_history(file),
+            "dates": plan.list_election_dates(file.state),
+            "unhung": plan.list_overdue_notices(file.state, timezone.localdate()),
+            "reports": count.list_vote_reports(file)[-1:],
+            "elected": plan.list_elected_by_post(file),
+            "rulings": count.describe_result_rulings(file),
+            "history": list_election_history(file),
         }
 
-    return serve_election(ElectionDesk(request, file), "keep", "election/keep.html", build_context)
+    return serve_election_section(ElectionDesk(request, file), "keep", "election/keep.html", build_context)
 
 
 @declare_page_access(verb=calendar.VERB)
-def change_rules(_request: Request, code: str) -> HttpResponse:
+def redirect_legacy_rules_form(_request: Request, code: str) -> HttpResponse:
     """Redirect the former URL of the election rules form to the procedures page."""
     return redirect("meetings:change_procedure", code, permanent=True)

@@ -12,23 +12,23 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions import boxes, counting, opening, results
 from mulin.apps.election.desk.contesting import build_contest_actions
-from mulin.apps.election.desk.next_step import find_next_step
+from mulin.apps.election.desk.next_step import find_election_next_step
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import day as day_forms
 from mulin.apps.election.forms import opening as forms
 from mulin.apps.election.forms.step import ReasonForm
 from mulin.apps.election.models import Seat
-from mulin.apps.election.policies import oversees
+from mulin.apps.election.policies import may_oversee_election
 from mulin.apps.election.queries import plan
-from mulin.apps.election.queries.count import list_contests
-from mulin.apps.election.queries.eligibility import against_offices
-from mulin.apps.election.queries.file import File, read
+from mulin.apps.election.queries.count import list_result_objections
+from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.queries.file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.rules import ballots, reasons, voting, wording
 from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
 
-def list_seats(file: File) -> list[Seat]:
+def list_counting_seats(file: ElectionFile) -> list[Seat]:
     """Return the occupied seats at the running vote's counting tables, ordered by role."""
     if not file.state.running:
         return []
@@ -36,18 +36,18 @@ def list_seats(file: File) -> list[Seat]:
     return sorted(rows.select_related("table"), key=lambda one: Seat.Role.values.index(one.role))
 
 
-def list_ballot_lines(file: File) -> list[tuple[str, int, list[str]]]:
+def list_ballot_lines(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
     """Return each post on the next ballot with its number of seats and its candidates' names."""
     state = file.state
     if state.over or state.running or not state.open_seats:
         return []
     return [
         (
-            wording.office(state.rules, post.key),
+            wording.get_post_title(state.rules, post.key),
             post.seats,
             [file.get_candidate_name(key) for key in file.sort_by_stroke_order(post.names)],
         )
-        for post in ballots.next_ballot(state).posts
+        for post in ballots.build_next_ballot(state).posts
         if post.seats
     ]
 
@@ -59,8 +59,8 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         "notice": desk.build_notice_action(group=group),
         "move": desk.build_action(
             _("变更时间地点"),
-            forms.MoveForm,
-            opening.move,
+            forms.RescheduleElectionForm,
+            opening.reschedule_election,
             offered=live and not (state.running and state.running.boxes),
             note=_("候选人会收到通知。已张贴的相关公告需要重新张贴。"),
             icon="calendar-days",
@@ -68,8 +68,8 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         ),
         "announce": desk.build_action(
             _("公布推荐结果") if state.recommending else _("公布票数"),
-            forms.AnnounceForm,
-            results.announce,
+            forms.AnnounceResultForm,
+            results.announce_vote_result,
             then=keep,
             offered=step == "result",
             paper=_("各票箱的选票和计票单"),
@@ -79,8 +79,8 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         ),
         "offices": desk.build_action(
             _("确认新班子上任"),
-            forms.OfficesForm,
-            results.begin_offices,
+            forms.InstallOfficersForm,
+            results.install_elected_officers,
             then=keep,
             offered=step == "offices" or (state.phase == "open" and seated and state.may_leave_vacant),
             note=_("贴好以后，上一届的职务结束，新一届从今天算起；写了日子的承诺成为事项。"),
@@ -91,7 +91,7 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         "handed": desk.build_action(
             _("登记工作移交"),
             forms.HandOverForm,
-            results.hand_over,
+            results.record_handover,
             offered=state.awaits_handover,
             note=_("移交日期公开。登记后，本次选举不再出现在待办里。"),
             icon="handshake",
@@ -100,7 +100,7 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         "cancel": desk.build_action(
             _("取消这次选举"),
             ReasonForm,
-            opening.cancel,
+            opening.cancel_election,
             offered=live and not seated and not state.running,
             note=_("原因公开，候选人会收到通知。取消后不能恢复。"),
             icon="circle-x",
@@ -117,7 +117,9 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     arranging = stations and (not vote.boxes if vote else not state.over and state.open_seats > 0)
 
     def after_counting_papers() -> str:
-        return tables if read(desk.file.number, desk.request.viewer).state.phase == "counting" else day
+        return (
+            tables if get_election_file_or_404(desk.file.number, desk.request.viewer).state.phase == "counting" else day
+        )
 
     def build(*args: Any, then: str | Callable[[], str] = day, **options: Any) -> Action:
         return desk.build_action(*args, then=then, group=_("投票和计票"), **options)
@@ -126,23 +128,23 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "box": build(
             _("新增投票站或流动票箱"),
             day_forms.BoxForm,
-            boxes.add_box,
+            boxes.add_ballot_box,
             offered=arranging,
             note=_("投票站会印在投票公告上。"),
             icon="plus",
         ),
         "remove": build(
             _("撤销票箱"),
-            day_forms.OfBoxForm,
-            boxes.remove_box,
+            day_forms.BoxChoiceForm,
+            boxes.remove_ballot_box,
             offered=arranging and bool(state.boxes),
             note=_("安排在这个流动票箱的选民改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
         "print": build(
             _("确定推荐票") if state.recommending else _("确定选票"),
-            day_forms.PrintForm,
-            boxes.print_ballots,
+            day_forms.PrintBallotsForm,
+            boxes.record_ballots_printed,
             offered=step == "ballots" and not all(state.boxes.values()),
             note=_("推荐票上印已经报名的人，另有空行，可以写别人。确定后即可打印。")
             if state.recommending
@@ -153,15 +155,15 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "custody": build(
             _("登记封箱或交接"),
             day_forms.CustodyForm,
-            boxes.hand_box,
+            boxes.record_box_custody,
             offered=stations and collecting and not all_open,
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
         ),
         "papers": build(
             _("登记推荐票张数") if state.recommending else _("登记开箱票数"),
-            day_forms.PapersForm,
-            boxes.open_box,
+            day_forms.BallotFiguresForm,
+            boxes.record_box_opened,
             then=after_counting_papers,
             offered=vote is not None,
             note=_("发出、写坏和剩余的张数之和须等于印数。登记有误可以重新登记。"),
@@ -169,8 +171,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "begin": build(
             _("确认票数"),
-            day_forms.BeginForm,
-            boxes.begin_count,
+            day_forms.BeginCountForm,
+            boxes.begin_ballot_count,
             then=after_counting_papers,
             offered=collecting and all_open,
             note=_("确认后开始计票。收回的票多于发出的，或参加人数不足的，本次投票无效。"),
@@ -179,8 +181,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "table": build(
             _("设置计票桌"),
-            day_forms.TableForm,
-            counting.seat_table,
+            day_forms.CountingTableForm,
+            counting.create_counting_table,
             then=tables,
             offered=vote is not None,
             note=_("计票人和监票人各得一个口令，不用账号即可入座。候选人及同住的人不能参加。"),
@@ -188,8 +190,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "relief": build(
             _("更换计票人员"),
-            day_forms.ReliefForm,
-            counting.relieve,
+            day_forms.ReplaceTableMemberForm,
+            counting.replace_table_member,
             about=seats,
             then=tables,
             offered=bool(seats),
@@ -199,33 +201,36 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "void": build(
             _("宣布这次推荐作废") if state.recommending else _("宣布这次投票作废"),
             ReasonForm,
-            boxes.void,
-            offered=vote is not None and (not vote.recounts or oversees(desk.request.viewer, desk.file.row)),
+            boxes.void_running_vote,
+            offered=vote is not None
+            and (not vote.recounts or may_oversee_election(desk.request.viewer, desk.file.row)),
             note=_("原因公开，候选人会收到通知。作废后须重新印票、重新投票，不能撤回。"),
             icon="circle-x",
         ),
     }
 
 
-def _list_obstacles(file: File, ahead: plan.Plan) -> list[str]:
+def _list_obstacles(file: ElectionFile, ahead: plan.ElectionPlan) -> list[str]:
     state, vote, found = file.state, file.state.running, list(ahead.against)
     if vote is None:
         due = not state.over and (not state.open_seats or state.may_leave_vacant)
-        return [*found, *(against_offices(file, timezone.localdate()) if due else ())]
+        return [*found, *(list_office_obstacles(file, timezone.localdate()) if due else ())]
     all_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
-    if all_open and (judged := voting.judged(state, vote, *file.headcount)).faults:
-        found.append(reasons.void(state, judged) + _("清点有误，请重新登记开箱票数；无误，请按“确认票数”。"))
+    if all_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
+        found.append(
+            reasons.describe_void_vote(state, judged) + _("清点有误，请重新登记开箱票数；无误，请按“确认票数”。")
+        )
     if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
         found.append(_("代表会议还没有宣布开会：请进会场，签完到按“宣布开会”。"))
     return found
 
 
-def serve_election(
+def serve_election_section(
     desk: ElectionDesk, section: str, template: str, context: Callable[[list[Seat]], dict[str, Any]]
 ) -> HttpResponse:
     """Serve one section of an election's staff page, or any of the election's actions."""
-    file, ahead, seats = desk.file, plan.plan(desk.file), list_seats(desk.file)
-    next_step, group = find_next_step(desk, ahead.step, section), _("查看")
+    file, ahead, seats = desk.file, plan.build_election_plan(desk.file), list_counting_seats(desk.file)
+    next_step, group = find_election_next_step(desk, ahead.step, section), _("查看")
 
     contest_actions = build_contest_actions(desk)
 
@@ -235,11 +240,11 @@ def serve_election(
             "plan": ahead,
             "next_step": next_step,
             "against": _list_obstacles(file, ahead),
-            "seats_to_fill": plan.seats(file.state),
+            "seats_to_fill": plan.describe_election_seats(file.state),
             "lines": list_ballot_lines(file),
             "due": build_due_cell(file.state.due_on, timezone.localdate()),
             "remedies": [(name, one.label) for name, one in contest_actions.items() if one.offered],
-            "waiting": list_contests(file).filter(ruling=None),
+            "waiting": list_result_objections(file).filter(ruling=None),
             **context(seats),
         }
 

@@ -15,11 +15,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.actions import opening
 from mulin.apps.election.forms.opening import NoticeForm
 from mulin.apps.election.forms.step import StepForm
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.core.pages import Request
 from mulin.core.workbench import Action, Link
 
-MOST_REMARKS = 12
+MAX_WARNINGS_SHOWN = 12
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class ElectionDesk:
     """A request and its election, with helpers to build the URLs, actions and context of staff pages."""
 
     request: Request
-    file: File
+    file: ElectionFile
 
     def url(self, name: str, *args: object, **query: str) -> str:
         """Return the URL of one of the election's pages."""
@@ -53,7 +53,7 @@ class ElectionDesk:
             undone = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.arguments())
             if undone:
                 said = _("有 %(n)s 位没有登记上：") % {"n": len(undone)}
-                messages.warning(request, said + "".join(undone[:MOST_REMARKS]))
+                messages.warning(request, said + "".join(undone[:MAX_WARNINGS_SHOWN]))
             return then() if callable(then) else then
 
         return Action(label, run, partial(form, file=file, viewer=request.viewer, about=about), **options)
@@ -63,7 +63,7 @@ class ElectionDesk:
         return self.build_action(
             _("登记公告张贴"),
             NoticeForm,
-            opening.hang,
+            opening.post_election_notices,
             about=self.request.GET.get("kind"),
             offered=not self.file.state.over,
             note=_("张贴日期和地点公开。名单的申诉期从张贴那天算起。"),

@@ -17,9 +17,9 @@ from mulin.apps.election.actions import voters
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
 from mulin.apps.election.models import Objection, Voter
-from mulin.apps.election.policies import VERB
+from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import File, read
+from mulin.apps.election.queries.file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.rules import ballots
 from mulin.core import gate
 from mulin.core.exports import Disclosure, iter_column_uuids
@@ -43,18 +43,18 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-WAYS = {
+VOTING_METHODS = {
     "self": (gettext_lazy("本人到站"), Q(holder=None, box=None)),
     "proxy": (gettext_lazy("委托投票"), Q(holder__isnull=False)),
     "mobile": (gettext_lazy("流动票箱"), Q(holder=None, box__isnull=False)),
 }
-READ = (
+VOTER_LIST_COLUMNS = (
     *("uuid", "election", "name", "ground", "holder__name", "box__name", "person__left_on"),
     *(f"person__place__{name}" for name in ("kind", "name", "name_en")),
 )
 
 
-def _list_is_open(file: File) -> bool:
+def _is_register_open(file: ElectionFile) -> bool:
     state = file.state
     return not state.over and not (state.running and timezone.localdate() >= state.day)
 
@@ -65,25 +65,25 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
         "objection": desk.build_action(
             _("登记申诉"),
             forms.ObjectionForm,
-            voters.object_to_list,
+            voters.object_to_voter_list,
             then=objections,
-            offered=_list_is_open(desk.file) and bool(state.objections_until),
+            offered=_is_register_open(desk.file) and bool(state.objections_until),
             note=_("申诉内容不公开。须在规定天数内处理，处理完才能确定选票。"),
         ),
         "notice": desk.build_notice_action(),
         "voter": desk.build_action(
             _("登记选民"),
             forms.VoterForm,
-            voters.enrol,
+            voters.register_voters,
             then=desk.url("register", do="voter"),
-            offered=_list_is_open(desk.file) and not state.rules.by_meeting,
+            offered=_is_register_open(desk.file) and not state.rules.by_meeting,
             note=_("保存后可以接着登记下一位。名单公布后再有改动，须重新张贴。"),
             icon="plus",
         ),
         "ruling": desk.build_action(
             _("处理申诉"),
-            forms.RulingForm,
-            voters.rule_on,
+            forms.ListRulingForm,
+            voters.rule_on_list_objection,
             then=objections,
             offered=any(one.upheld is None for one in state.list_objections.values()),
             note=_("处理结果须张贴。申诉成立的，请另在名单里登记或删除该选民。"),
@@ -93,19 +93,19 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
     }
 
 
-def _describe_way(row: Voter) -> str:
+def _describe_voting_method(row: Voter) -> str:
     if row.holder:
         return _("由%(name)s代") % {"name": row.holder.name}
     return row.box.name if row.box else _("本人到站")
 
 
-def _filter_ways(rows: QuerySet[Voter], ticked: list[str]) -> QuerySet[Voter]:
-    return rows.filter(Q(*(WAYS[name][1] for name in ticked), _connector=Q.OR))
+def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QuerySet[Voter]:
+    return rows.filter(Q(*(VOTING_METHODS[name][1] for name in ticked), _connector=Q.OR))
 
 
-def _list_voters(desk: ElectionDesk, **common: Any) -> Listing:
+def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
     file, base = desk.file, desk.url("register")
-    rows = file.row.voters.select_related("person__place", "holder", "box").only(*READ).order_by("-pk")
+    rows = file.row.voters.select_related("person__place", "holder", "box").only(*VOTER_LIST_COLUMNS).order_by("-pk")
 
     def name_cell(row: Voter) -> Cell:
         gone = ((_("已迁出或去世"), "warm"),) if row.person and row.person.left_on else ()
@@ -118,7 +118,12 @@ def _list_voters(desk: ElectionDesk, **common: Any) -> Listing:
     filters: list[SearchFilter | ChoiceFilter] = [
         SearchFilter(_("姓名"), apply=lambda found, words: found.filter(name__contains=collapse_whitespace(words))),
         ChoiceFilter("ground", _("登记依据"), [(one, one.label) for one in voters.GROUNDS[file.state.rules.code]]),
-        ChoiceFilter("way", _("投票方式"), [(name, way[0]) for name, way in WAYS.items()], apply=_filter_ways),
+        ChoiceFilter(
+            "way",
+            _("投票方式"),
+            [(name, way[0]) for name, way in VOTING_METHODS.items()],
+            apply=_filter_by_voting_method,
+        ),
         ChoiceFilter(
             "left",
             _("待核对"),
@@ -133,7 +138,7 @@ def _list_voters(desk: ElectionDesk, **common: Any) -> Listing:
             Column(gettext_lazy("姓名"), name_cell, sort="name"),
             Column(gettext_lazy("门牌"), "person__place__title", sort="person__place_path"),
             Column(gettext_lazy("登记依据"), lambda row: Voter.Ground(row.ground).label, sort="ground"),
-            Column(gettext_lazy("投票方式"), _describe_way),
+            Column(gettext_lazy("投票方式"), _describe_voting_method),
         ],
         filters=[] if by_meeting else filters,
         export=None if by_meeting else Export(name_voters),
@@ -142,7 +147,7 @@ def _list_voters(desk: ElectionDesk, **common: Any) -> Listing:
     )
 
 
-def _list_objections(desk: ElectionDesk, **common: Any) -> Listing:
+def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
     state = desk.file.state
 
     def state_cell(row: Objection) -> Cell:
@@ -168,27 +173,27 @@ def _list_objections(desk: ElectionDesk, **common: Any) -> Listing:
     )
 
 
-@declare_page_access(verb=VERB, post=True)
-def voters_list(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def list_election_voters(request: Request, number: str) -> HttpResponse:
     """List the voters or, with `?view=objections`, objections to the list; representatives are listed elsewhere."""
-    file = read(number, request.viewer, "run")
+    file = get_election_file_or_404(number, request.viewer, "run")
     desk, state = ElectionDesk(request, file), file.state
     actions = _build_register_actions(desk)
     links: list[Link] = []
-    against = [] if state.over else list(ballots.against_list(state, file.headcount[0]))
+    against = [] if state.over else list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
     primary: str | Link = next((name for name in ("ruling", "voter") if actions[name].offered), "")
     if file.row.meeting:
         roll = Link(_("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round")
         links, primary = ([roll], primary or "notice") if file.headcount[0] else ([], roll)
-    elif _list_is_open(file):
+    elif _is_register_open(file):
         links = [Link(_("按楼栋批量登记"), desk.url("many"), "building-2")]
     papers = [desk.build_printout_link(_("选民名单"), "list")]
     papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
     papers += [desk.build_printout_link(_("申诉处理结果"), "rulings")] if state.list_objections else []
     views = [ListTab(_("全部"), count=file.headcount[0])]
     if not state.rules.by_meeting:
-        views += [ListTab(WAYS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
-    build = _list_objections if request.GET.get("view") == "objections" else _list_voters
+        views += [ListTab(VOTING_METHODS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
+    build = _build_objections_listing if request.GET.get("view") == "objections" else _build_voters_listing
     listing = build(
         desk,
         title=gettext_lazy("选民名单"),
@@ -202,7 +207,7 @@ def voters_list(request: Request, number: str) -> HttpResponse:
     context = desk.build_context("register") | {
         "against": against,
         "papers": papers,
-        "left": file.row.voters.filter(person__left_on__isnull=False).count() if _list_is_open(file) else 0,
+        "left": file.row.voters.filter(person__left_on__isnull=False).count() if _is_register_open(file) else 0,
         "waiting": file.row.objections.filter(ruling=None, order__in=list(state.list_objections)).select_related(
             "text", "person"
         ),
@@ -211,7 +216,7 @@ def voters_list(request: Request, number: str) -> HttpResponse:
 
 
 @dataclass(frozen=True)
-class Part:
+class UnregisteredPlaceRow:
     """A compound, building or hamlet with its number of adults not on the voter register."""
 
     title: str
@@ -219,18 +224,21 @@ class Part:
     unregistered: int
 
 
-@declare_page_access(verb=VERB, post=True)
-def many(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     """List the buildings and hamlets or, with `?place=`, register the residents of one as voters."""
-    file = read(number, request.viewer, "run")
-    desk, parts = ElectionDesk(request, file), [(file.row.place, file.row.place.title), *register.parts(file)]
+    file = get_election_file_or_404(number, request.viewer, "run")
+    desk, parts = (
+        ElectionDesk(request, file),
+        [(file.row.place, file.row.place.title), *register.list_community_subplaces(file)],
+    )
     place, title = next((pair for pair in parts if pair[0].path == request.GET.get("place")), (None, ""))
     parent = Link(_("选民名单"), desk.url("register"))
     if place or request.method == "POST":
         action = desk.build_action(
             _("登记这些选民"),
             forms.VotersForm,
-            voters.enrol,
+            voters.register_voters,
             about=place,
             then=desk.url("keep") if place == file.row.place else "",
             note=_("只登记表示参加选举的人。名单公布后再有改动，须重新张贴。"),
@@ -250,7 +258,7 @@ def many(request: Request, number: str) -> HttpResponse:
         title=_("按楼栋批量登记"),
         subtitle=str(file.row),
         parent=parent,
-        rows=[Part(name, one.path, counts[one.path]) for one, name in parts],
+        rows=[UnregisteredPlaceRow(name, one.path, counts[one.path]) for one, name in parts],
         columns=[
             Column(_("楼栋或村组"), lambda part: Cell(part.title, desk.url("many", place=part.path))),
             Column(_("未登记的成年人"), "unregistered", sort="unregistered", numeric=True),
@@ -262,19 +270,19 @@ def many(request: Request, number: str) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=VERB, post=True)
-def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     """Show one voter's staff page, with the actions for proxy, mobile box and removal."""
-    file = read(number, request.viewer, "run")
+    file = get_election_file_or_404(number, request.viewer, "run")
     row = gate.get_visible_or_404(
         file.row.voters.select_related("person__place", "holder", "box"), request.viewer, "run", uuid=uuid
     )
-    desk, state, live = ElectionDesk(request, file), file.state, _list_is_open(file)
+    desk, state, live = ElectionDesk(request, file), file.state, _is_register_open(file)
     actions = {
         "proxy": desk.build_action(
             _("登记委托"),
             forms.ProxyForm,
-            voters.give_proxy,
+            voters.record_proxy,
             about=row,
             offered=live and bool(state.rules.proxies) and not row.holder,
             note=_("须有书面委托。双方都会收到通知，委托投票名单须张贴。"),
@@ -282,8 +290,8 @@ def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         ),
         "back": desk.build_action(
             _("撤回委托"),
-            forms.OfVoterForm,
-            voters.take_back_proxy,
+            forms.VoterStepForm,
+            voters.revoke_proxy,
             about=row,
             offered=not state.over and row.holder is not None,
             note=_("改由本人投票，双方都会收到通知。"),
@@ -291,8 +299,8 @@ def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         ),
         "mobile": desk.build_action(
             _("安排流动票箱"),
-            forms.MobileForm,
-            voters.bring_box,
+            forms.MobileBoxForm,
+            voters.assign_mobile_box,
             about=row,
             offered=not state.over and any(state.boxes.values()),
             note=_("本人会收到通知。"),
@@ -300,8 +308,8 @@ def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         ),
         "strike": desk.build_action(
             _("从名单删除"),
-            forms.OfVoterForm,
-            voters.strike,
+            forms.VoterStepForm,
+            voters.remove_voter,
             about=row,
             then=desk.url("register"),
             offered=live,
@@ -319,8 +327,8 @@ def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             desk.build_context("register")
             | {
                 "voter": row,
-                "way": _describe_way(row),
-                "station": register.Stations(file).find_voter_box(row.holder or row),
+                "way": _describe_voting_method(row),
+                "station": register.StationAssigner(file).find_voter_box(row.holder or row),
                 "held": row.held.all(),
             }
         ),

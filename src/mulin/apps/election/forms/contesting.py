@@ -7,14 +7,14 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.forms.people import ObjectionForm
-from mulin.apps.election.forms.step import ReasonForm, StepForm, text, yes_or_no
+from mulin.apps.election.forms.step import ReasonForm, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.rules import reasons
 
 
 class OwnResultObjectionForm(StepForm):
     """The form for a resident's own objection to an election result."""
 
-    text = text(_("结果哪里不对"), 1000)
+    text = build_multiline_field(_("结果哪里不对"), 1000)
 
 
 class ResultObjectionForm(ObjectionForm):
@@ -25,12 +25,12 @@ class ResultObjectionForm(ObjectionForm):
         self.fields["person"].label, self.fields["text"].label = _("异议人"), _("异议内容")
 
 
-class AnswerForm(StepForm):
+class ResultRulingForm(StepForm):
     """The form for ruling on an objection to an election result."""
 
     order = forms.TypedChoiceField(label=_("异议"), coerce=int, widget=forms.RadioSelect)
-    upheld = yes_or_no(_("处理结果"), _("成立"), _("不成立"))
-    reason = text(_("原因（公开）"), 200, help_text=_("不要写异议人的名字"))
+    upheld = build_yes_no_field(_("处理结果"), _("成立"), _("不成立"))
+    reason = build_multiline_field(_("原因（公开）"), 200, help_text=_("不要写异议人的名字"))
 
     def prepare(self) -> None:
         """Offer the objections that await a ruling."""
@@ -47,6 +47,6 @@ class RecountForm(ReasonForm):
     def prepare(self) -> None:
         """Offer the votes whose results still stand."""
         state = self.file.state
-        self.set_choices("vote", [(vote.number, reasons.title(state, vote)) for vote in state.counted])
+        self.set_choices("vote", [(vote.number, reasons.format_vote_title(state, vote)) for vote in state.counted])
         if len(state.counted) > 1:
             self.fields["vote"].help_text = _("重计较早的一次，它以后各次投票的结果一并撤销")

@@ -10,28 +10,28 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.forms.step import WHO, StepForm
+from mulin.apps.election.forms.step import PERSON_HELP_TEXT, StepForm
 from mulin.apps.election.models import Seat
 from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules import marks, wording
 from mulin.apps.election.rules.state import Vote
 from mulin.core.fields import MomentField, WholeNumberField
 from mulin.engines import tally
 
-MOST_PAPERS = 30_000
-SPARE = 20  # one more ballot is printed for so many voters, and two in any case
+MAX_BALLOTS = 30_000
+VOTERS_PER_SPARE_BALLOT = 20  # one more ballot is printed for so many voters, and two in any case
 
 
-def _papers(label: Any, **more: Any) -> WholeNumberField:
-    return WholeNumberField(label=label, min_value=0, max_value=MOST_PAPERS, **more)
+def _build_ballot_count_field(label: Any, **more: Any) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=0, max_value=MAX_BALLOTS, **more)
 
 
-def _box() -> forms.Field:
+def _build_box_field() -> forms.Field:
     return forms.TypedChoiceField(label=_("票箱"), coerce=int, widget=forms.RadioSelect)
 
 
-def _declared() -> forms.Field:
+def _build_no_kin_declaration_field() -> forms.Field:
     return forms.BooleanField(label=_("问过了：没有近亲属是候选人，会在口令纸上签字"))
 
 
@@ -49,7 +49,7 @@ class BoxForm(StepForm):
 
     def prepare(self) -> None:
         """Offer the community's compounds and buildings as places to serve."""
-        self.parts = {place.path: (place, title) for place, title in register.parts(self.file)}
+        self.parts = {place.path: (place, title) for place, title in register.list_community_subplaces(self.file)}
         self.set_choices("places", [(path, title) for path, (_place, title) in self.parts.items()])
 
     def arguments(self) -> dict[str, Any]:
@@ -57,25 +57,25 @@ class BoxForm(StepForm):
         return {**self.cleaned_data, "places": [self.parts[path][0] for path in self.cleaned_data.get("places", [])]}
 
 
-class OfBoxForm(StepForm):
+class BoxChoiceForm(StepForm):
     """A form for a step that concerns one ballot box."""
 
-    box = _box()
+    box = _build_box_field()
 
     def prepare(self) -> None:
         """Offer the ballot boxes in use."""
         self.set_choices("box", [(order, self.file.boxes[order].name) for order in self.file.state.boxes])
 
 
-class PrintForm(StepForm):
+class PrintBallotsForm(StepForm):
     """The form for the number of ballots to print."""
 
-    printed = _papers(_("印制张数"), help_text=_("多印几张，写坏了好换。印了以后，候选人就不能再加"))
+    printed = _build_ballot_count_field(_("印制张数"), help_text=_("多印几张，写坏了好换。印了以后，候选人就不能再加"))
 
     def prepare(self) -> None:
         """Suggest one ballot per voter plus a few spares."""
         listed = self.file.headcount[0]
-        self.initial["printed"] = listed + listed // SPARE + 2
+        self.initial["printed"] = listed + listed // VOTERS_PER_SPARE_BALLOT + 2
         if self.file.state.recommending and self.file.state.rules.party:
             self.fields["printed"].help_text = _("到会的居民也领推荐票，请把他们算上")
         if not self.file.state.rules.in_hall and timezone.localdate() >= self.file.state.day:
@@ -84,7 +84,7 @@ class PrintForm(StepForm):
             )
 
 
-class CustodyForm(OfBoxForm):
+class CustodyForm(BoxChoiceForm):
     """The form for a ballot box's seal number and custodians."""
 
     seal = forms.CharField(label=_("封条号"), max_length=40, help_text=_("照票箱上的写"))
@@ -92,14 +92,14 @@ class CustodyForm(OfBoxForm):
     at = MomentField(label=_("交接时间"), required=False, help_text=_("就是现在，不用填"))
 
 
-class PapersForm(OfBoxForm):
+class BallotFiguresForm(BoxChoiceForm):
     """The form for an opened box's numbers of ballots issued, spoiled, left and returned."""
 
     seal = forms.CharField(label=_("开箱时的封条号"), max_length=40, help_text=_("照票箱上的写"))
-    issued = _papers(_("发出张数"), help_text=_("数签了字的，委托的也算；换票不多算"))
-    spoiled = _papers(_("写坏换回张数"), initial=0)
-    left = _papers(_("剩余张数"))
-    returned = _papers(_("收回张数"), help_text=_("不展开，只数张数"))
+    issued = _build_ballot_count_field(_("发出张数"), help_text=_("数签了字的，委托的也算；换票不多算"))
+    spoiled = _build_ballot_count_field(_("写坏换回张数"), initial=0)
+    left = _build_ballot_count_field(_("剩余张数"))
+    returned = _build_ballot_count_field(_("收回张数"), help_text=_("不展开，只数张数"))
 
     def prepare(self) -> None:
         """Drop the box and seal fields for a vote in a hall, which has one unsealed box."""
@@ -108,7 +108,7 @@ class PapersForm(OfBoxForm):
             del self.fields["box"], self.fields["seal"]
 
 
-class BeginForm(StepForm):
+class BeginCountForm(StepForm):
     """The form that confirms the ballot figures and that the boxes' ballots were mixed."""
 
     mixed = forms.BooleanField(label=_("各箱的票已经倒在一起混匀了"), required=False)
@@ -119,11 +119,11 @@ class BeginForm(StepForm):
             self.fields["mixed"].widget = forms.HiddenInput()
 
 
-class TableForm(StepForm):
+class CountingTableForm(StepForm):
     """The form for the four members of a counting table and its counting method."""
 
     people = tuple(Seat.Role.values)
-    caller = forms.CharField(label=Seat.Role.CALLER.label, max_length=120, help_text=WHO)
+    caller = forms.CharField(label=Seat.Role.CALLER.label, max_length=120, help_text=PERSON_HELP_TEXT)
     first = forms.CharField(label=Seat.Role.FIRST.label, max_length=120)
     second = forms.CharField(label=Seat.Role.SECOND.label, max_length=120)
     scrutineer = forms.CharField(label=Seat.Role.SCRUTINEER.label, max_length=120)
@@ -136,20 +136,20 @@ class TableForm(StepForm):
         initial="yes",
         widget=forms.RadioSelect,
     )
-    declared = _declared()
+    declared = _build_no_kin_declaration_field()
 
     def arguments(self) -> dict[str, Any]:
         """Return the action's arguments; a form from an earlier release names no method and means per-ballot entry."""
         return {**super().arguments(), "on_paper": bool(self.cleaned_data["on_paper"])}
 
 
-class ReliefForm(StepForm):
+class ReplaceTableMemberForm(StepForm):
     """The form for giving a counting seat to another person; `about` holds the seats."""
 
     people = ("who",)
     seat = forms.ChoiceField(label=_("岗位"))
     who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令纸丢了，写原来的人，就换一个新口令"))
-    declared = _declared()
+    declared = _build_no_kin_declaration_field()
 
     def prepare(self) -> None:
         """Offer the occupied seats."""
@@ -161,7 +161,7 @@ class ReliefForm(StepForm):
         self.set_choices("seat", [("", _("请选择")), *seats])
 
 
-class CodeForm(forms.Form):
+class SeatCodeForm(forms.Form):
     """The form for the access code printed for a counting seat."""
 
     code = forms.CharField(
@@ -172,20 +172,20 @@ class CodeForm(forms.Form):
     )
 
 
-class NumberForm(forms.Form):
+class BallotNumberForm(forms.Form):
     """A form with the number pencilled on a ballot."""
 
-    number = WholeNumberField(label=_("第几张"), min_value=1, max_value=MOST_PAPERS, widget=forms.HiddenInput)
+    number = WholeNumberField(label=_("第几张"), min_value=1, max_value=MAX_BALLOTS, widget=forms.HiddenInput)
 
 
-class SheetForm(NumberForm):
+class BallotEntryForm(BallotNumberForm):
     """The form for typing one ballot as it is read out."""
 
     whole = forms.ChoiceField(
         label=marks.PAPER, choices=list(marks.WHOLE.items()), required=False, widget=forms.RadioSelect
     )
 
-    def __init__(self, *args: Any, file: File, vote: Vote, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, file: ElectionFile, vote: Vote, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.file, self.vote = file, vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
@@ -196,7 +196,7 @@ class SheetForm(NumberForm):
                 initial=tally.BLANK,
             )
         for post in vote.posts:
-            label = gettext("另选他人当%(post)s") % {"post": wording.office(file.state.rules, post.key)}
+            label = gettext("另选他人当%(post)s") % {"post": wording.get_post_title(file.state.rules, post.key)}
             self.fields[post.key] = forms.CharField(label=label, max_length=60, required=False)
 
     def posts(self) -> Iterator[tuple[str, int, list[tuple[int, forms.BoundField, bool]]]]:
@@ -204,7 +204,7 @@ class SheetForm(NumberForm):
         lines = list(enumerate(self.vote.ballot.lines))
         for post in self.vote.posts:
             rows = [(n + 1, self[f"m{n}"], key in self.vote.ballot.struck) for n, (of, key) in lines if of == post.key]
-            yield wording.office(self.file.state.rules, post.key), post.seats, rows
+            yield wording.get_post_title(self.file.state.rules, post.key), post.seats, rows
 
     def signs(self) -> list[tuple[str, str, str]]:
         """Return each kind of mark with its button symbol and its name."""
@@ -218,7 +218,9 @@ class SheetForm(NumberForm):
         """Return the ballot's marks and write-ins as a `tally.Reading`."""
         data = self.cleaned_data
         made = "".join(data.get(f"m{n}") or tally.BLANK for n in range(len(self.vote.ballot.lines)))
-        written = tuple((post.key, name) for post in self.vote.posts for name in marks.names(data.get(post.key, "")))
+        written = tuple(
+            (post.key, name) for post in self.vote.posts for name in marks.split_typed_names(data.get(post.key, ""))
+        )
         return tally.Reading(made, written, void=data.get("whole") == marks.VOID)
 
     def clean(self) -> None:

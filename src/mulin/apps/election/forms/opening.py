@@ -11,19 +11,19 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.forms.step import StepForm
 from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import UNKNOWN
-from mulin.apps.election.queries.write_ins import suggest_joins
+from mulin.apps.election.queries.file import WRITE_IN_PREFIX
+from mulin.apps.election.queries.write_ins import suggest_spelling_merges
 from mulin.apps.election.rules.usual import TITLES
 from mulin.core.fields import DayField, MomentField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.language import format_short_date
 
 
-def _room() -> forms.Field:
+def _build_room_field() -> forms.Field:
     return forms.CharField(label=_("投票和计票地点"), max_length=80)
 
 
-def _where() -> forms.Field:
+def _build_posting_place_field() -> forms.Field:
     return forms.CharField(label=_("张贴地点"), max_length=200)
 
 
@@ -35,7 +35,7 @@ class ElectionForm(TokenForm):
     )
     code = forms.ChoiceField(label=_("选举方式"), choices=list(TITLES.items()), widget=forms.RadioSelect)
     starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("名单要提前 20 天公布，请留够日子"))
-    room = _room()
+    room = _build_room_field()
     deputies = WholeNumberField(label=_("副主任（副书记）名额"), min_value=0, max_value=3, initial=1)
     members = WholeNumberField(
         label=_("委员名额"), min_value=1, max_value=8, initial=3, help_text=_("另有主任（书记）1 名")
@@ -48,11 +48,11 @@ class ElectionForm(TokenForm):
             self.initial["group"] = groups[0]
 
 
-class MoveForm(StepForm):
+class RescheduleElectionForm(StepForm):
     """The form for changing an election's time or room."""
 
     starts_at = MomentField(label=_("投票时间"), planned=True)
-    room = _room()
+    room = _build_room_field()
 
     def prepare(self) -> None:
         """Prefill the current time and room."""
@@ -65,13 +65,15 @@ class NoticeForm(StepForm):
     kind = forms.ChoiceField(label=_("公告"), widget=forms.RadioSelect)
     also = forms.MultipleChoiceField(label=_("同时张贴的"), required=False, widget=forms.CheckboxSelectMultiple)
     on = DayField(label=_("张贴日期"), initial=timezone.localdate, help_text=_("以前贴的，照实写那一天"))
-    where = _where()
+    where = _build_posting_place_field()
     photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("有选民名字的，照片不上网"))
 
     def prepare(self) -> None:
         """Offer this election's notices, and prefill the place where the last one was posted."""
         state = self.file.state
-        kinds = [one for one in plan.dates(state) if one.notice and (one.notice != "result" or state.votes)]
+        kinds = [
+            one for one in plan.list_election_dates(state) if one.notice and (one.notice != "result" or state.votes)
+        ]
         said = _("%(title)s（最迟 %(day)s）")
         self.set_choices(
             "kind", [(one.notice, said % {"title": one.title, "day": format_short_date(one.day)}) for one in kinds]
@@ -81,7 +83,7 @@ class NoticeForm(StepForm):
         self.initial.update(kind=self.about, where=state.notices[-1].where if state.notices else "")
 
 
-class AnnounceForm(StepForm):
+class AnnounceResultForm(StepForm):
     """The form for announcing a result: facts about write-in names that could matter, and tally sheet photos."""
 
     joins = forms.MultipleChoiceField(
@@ -102,13 +104,15 @@ class AnnounceForm(StepForm):
         vote, names = self.file.state.running, set()
         joins = []
         if vote:
-            sums = count.sums(self.file, vote)
-            often = (one.name for one in sums.lines if one.name.startswith(UNKNOWN) and one.yes * 10 >= sums.papers)
-            joins = suggest_joins(self.file, sums)
+            sums = count.compute_vote_totals(self.file, vote)
+            often = (
+                one.name for one in sums.lines if one.name.startswith(WRITE_IN_PREFIX) and one.yes * 10 >= sums.papers
+            )
+            joins = suggest_spelling_merges(self.file, sums)
             names = set(
                 map(
                     self.file.get_candidate_name,
-                    [*often, *(one.target for one in joins if one.target.startswith(UNKNOWN))],
+                    [*often, *(one.target for one in joins if one.target.startswith(WRITE_IN_PREFIX))],
                 )
             )
             for table in sorted(vote.on_paper):
@@ -135,10 +139,10 @@ class AnnounceForm(StepForm):
         return {**data, "photos": photos, "joins": [tuple(one.split(" ", 1)) for one in data.get("joins", [])]}
 
 
-class OfficesForm(StepForm):
+class InstallOfficersForm(StepForm):
     """The form for recording that the result is posted, so that the elected take office."""
 
-    where = _where()
+    where = _build_posting_place_field()
     photo = forms.FileField(label=_("张贴照片"), required=False)
     approved_by = forms.CharField(
         label=_("批准单位和文号（公开）"), max_length=80, help_text=_("比如：街道党工委〔2027〕3 号")

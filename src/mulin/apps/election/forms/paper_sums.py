@@ -10,8 +10,8 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.forms.day import MOST_PAPERS
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.forms.day import MAX_BALLOTS
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules import wording
 from mulin.apps.election.rules.paper_sums import PaperSums
 from mulin.apps.election.rules.state import Vote
@@ -23,8 +23,8 @@ _BETWEEN = re.compile(r"[、，,;；。\n]+")
 _NAME_AND_VOTES = re.compile(r"([^0-9:]{1,60})[: ]*([0-9]{1,5}) *[票张]?")
 
 
-def _figure(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
-    return WholeNumberField(label=label, min_value=least, max_value=MOST_PAPERS, required=required)
+def _build_count_field(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=least, max_value=MAX_BALLOTS, required=required)
 
 
 class WriteInsField(forms.CharField):
@@ -45,23 +45,27 @@ class WriteInsField(forms.CharField):
         return found
 
 
-class SumsForm(forms.Form):
+class PaperTotalsForm(forms.Form):
     """The form for the figures of a signed tally sheet, in the order of its lines."""
 
-    papers = _figure(_("这一桌一共多少张"), required=True, least=1)
-    void = _figure(_("整张无效"))
+    papers = _build_count_field(_("这一桌一共多少张"), required=True, least=1)
+    void = _build_count_field(_("整张无效"))
 
-    def __init__(self, *args: Any, file: File, vote: Vote, entered: PaperSums | None = None, **kwargs: Any) -> None:
+    def __init__(
+        self, *args: Any, file: ElectionFile, vote: Vote, entered: PaperSums | None = None, **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
         self.file, self.vote = file, vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
             if key not in vote.ballot.struck:
-                self.fields[f"yes{n}"] = _figure(
+                self.fields[f"yes{n}"] = _build_count_field(
                     gettext("%(name)s 赞成") % {"name": file.get_candidate_name(key)}, required=True
                 )
-                self.fields[f"no{n}"] = _figure(gettext("%(name)s 反对") % {"name": file.get_candidate_name(key)})
+                self.fields[f"no{n}"] = _build_count_field(
+                    gettext("%(name)s 反对") % {"name": file.get_candidate_name(key)}
+                )
         for post in vote.posts:
-            facts = {"post": wording.office(file.state.rules, post.key)}
+            facts = {"post": wording.get_post_title(file.state.rules, post.key)}
             self.fields[post.key] = WriteInsField(
                 label=gettext("另选他人当%(post)s") % facts,
                 max_length=2000,
@@ -69,7 +73,7 @@ class SumsForm(forms.Form):
                 help_text=_("比如：张三 12、李四 3"),
             )
             if len(vote.posts) > 1:
-                self.fields[f"spoiled_{post.key}"] = _figure(gettext("只有%(post)s这一栏无效的张数") % facts)
+                self.fields[f"spoiled_{post.key}"] = _build_count_field(gettext("只有%(post)s这一栏无效的张数") % facts)
         if entered:
             self._prefill_from_totals(entered)
 
@@ -87,7 +91,7 @@ class SumsForm(forms.Form):
             lines = [n for n, (of, _key) in enumerate(self.vote.ballot.lines) if of == post.key]
             pairs = [[self[f"yes{n}"], self[f"no{n}"]] for n in lines if f"yes{n}" in self.fields]
             others = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
-            yield wording.office(self.file.state.rules, post.key), post.seats, pairs, others
+            yield wording.get_post_title(self.file.state.rules, post.key), post.seats, pairs, others
 
     def sums(self) -> PaperSums:
         """Return the typed figures as `PaperSums`, reading an empty field as zero."""

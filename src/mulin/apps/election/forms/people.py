@@ -10,9 +10,9 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.candidates import MOST_PLEDGES, Nominee, list_proposers
+from mulin.apps.election.actions.candidates import MAX_PLEDGES, Nominee, list_proposers
 from mulin.apps.election.actions.voters import GROUNDS
-from mulin.apps.election.forms.step import WHO, StepForm, text, yes_or_no
+from mulin.apps.election.forms.step import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.queries import plan, register
 from mulin.apps.election.rules import preparing, wording
 from mulin.core.fields import DayField, WholeNumberField
@@ -21,7 +21,7 @@ from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
 
-def _of_age() -> forms.Field:
+def _build_of_age_field() -> forms.Field:
     return forms.BooleanField(
         label=_("已核实：选举日满 18 周岁"), required=False, help_text=_("今年才满 18 岁，或者没有登记出生年份的才要勾")
     )
@@ -41,8 +41,10 @@ class VoterForm(GroundForm):
     """The form for registering one voter."""
 
     people = ("who",)
-    who = forms.CharField(label=_("姓名"), max_length=120, help_text=WHO, widget=forms.TextInput({"autofocus": True}))
-    of_age = _of_age()
+    who = forms.CharField(
+        label=_("姓名"), max_length=120, help_text=PERSON_HELP_TEXT, widget=forms.TextInput({"autofocus": True})
+    )
+    of_age = _build_of_age_field()
     field_order = ["who", "ground"]
 
     def arguments(self) -> dict[str, Any]:
@@ -60,7 +62,7 @@ class VotersForm(GroundForm):
     def prepare(self) -> None:
         """Offer the place's residents who are not yet on the voter register."""
         super().prepare()
-        self.rows = register.unregistered(self.file, self.about, self.viewer) if self.about else []
+        self.rows = register.list_unregistered_residents(self.file, self.about, self.viewer) if self.about else []
         self.set_choices("chosen", [(str(one.uuid), f"{one.name} · {one.place.title}") for one in self.rows])
 
     def arguments(self) -> dict[str, Any]:
@@ -70,7 +72,7 @@ class VotersForm(GroundForm):
         return {"people": [one for one in self.rows if everybody or str(one.uuid) in chosen], **data}
 
 
-class OfVoterForm(StepForm):
+class VoterStepForm(StepForm):
     """A form for a step that concerns one voter."""
 
     def arguments(self) -> dict[str, Any]:
@@ -78,11 +80,11 @@ class OfVoterForm(StepForm):
         return {**super().arguments(), "voter": self.about.uuid}
 
 
-class ProxyForm(OfVoterForm):
+class ProxyForm(VoterStepForm):
     """The form for naming a voter's proxy holder."""
 
     people = ("holder",)
-    holder = forms.CharField(label=_("受托人"), max_length=120, help_text=WHO)
+    holder = forms.CharField(label=_("受托人"), max_length=120, help_text=PERSON_HELP_TEXT)
     on = DayField(label=_("收到书面委托的日期"), initial=timezone.localdate)
 
     def prepare(self) -> None:
@@ -102,7 +104,7 @@ class ProxyForm(OfVoterForm):
         return {**data, "holder": line.uuid}
 
 
-class MobileForm(OfVoterForm):
+class MobileBoxForm(VoterStepForm):
     """The form for choosing whether a mobile ballot box visits a voter."""
 
     box = forms.TypedChoiceField(label=_("投票方式"), coerce=lambda value: int(value) or None, widget=forms.RadioSelect)
@@ -117,15 +119,15 @@ class MobileForm(OfVoterForm):
 class OwnObjectionForm(StepForm):
     """The form for a resident's own objection to the voter list."""
 
-    text = text(_("名单哪里不对"), 1000)
+    text = build_multiline_field(_("名单哪里不对"), 1000)
 
 
 class ObjectionForm(OwnObjectionForm):
     """The form in which staff take down an objection to the voter list."""
 
     people = ("person",)
-    text = text(_("申诉内容"), 1000)
-    person = forms.CharField(label=_("申诉人"), max_length=120, help_text=WHO)
+    text = build_multiline_field(_("申诉内容"), 1000)
+    person = forms.CharField(label=_("申诉人"), max_length=120, help_text=PERSON_HELP_TEXT)
     on = DayField(label=_("收到日期"), initial=timezone.localdate)
     field_order = ["person"]
 
@@ -142,12 +144,12 @@ class ObjectionForm(OwnObjectionForm):
         return data
 
 
-class RulingForm(StepForm):
+class ListRulingForm(StepForm):
     """The form for the election committee's ruling on an objection to the voter list."""
 
     order = forms.TypedChoiceField(label=_("申诉"), coerce=int, widget=forms.RadioSelect)
-    upheld = yes_or_no(_("处理结果"), _("成立，名单照改"), _("不成立"))
-    text = text(_("理由"), 1000, help_text=_("印在贴出去的处理结果上"))
+    upheld = build_yes_no_field(_("处理结果"), _("成立，名单照改"), _("不成立"))
+    text = build_multiline_field(_("理由"), 1000, help_text=_("印在贴出去的处理结果上"))
 
     def prepare(self) -> None:
         """Offer the objections that await a ruling."""
@@ -158,7 +160,7 @@ class RulingForm(StepForm):
 class _CandidateForm(StepForm):
     """The fields shared by nominating and editing a candidate: sex, distinguishing note and close relatives."""
 
-    woman = yes_or_no(_("性别"), _("女"), _("男"))
+    woman = build_yes_no_field(_("性别"), _("女"), _("男"))
     note = forms.CharField(
         label=_("同名区分"), max_length=30, required=False, help_text=_("印在选票上，比如：东院，1965 年生")
     )
@@ -176,19 +178,19 @@ class NominationForm(_CandidateForm):
     """The form for nominating one candidate."""
 
     people = ("who",)
-    who = forms.CharField(label=_("姓名"), max_length=120, help_text=WHO)
+    who = forms.CharField(label=_("姓名"), max_length=120, help_text=PERSON_HELP_TEXT)
     posts = forms.MultipleChoiceField(label=_("参选职务"), widget=forms.CheckboxSelectMultiple)
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
-    of_age = _of_age()
+    of_age = _build_of_age_field()
     field_order = ["who", "posts", "woman", "proposer", "proposers", "checker"]
 
     def prepare(self) -> None:
         """Offer this election's posts and kinds of proposer."""
         super().prepare()
         rules = self.file.state.rules
-        self.set_choices("posts", [(post, wording.office(rules, post)) for post in self.file.state.seats])
+        self.set_choices("posts", [(post, wording.get_post_title(rules, post)) for post in self.file.state.seats])
         self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(rules)])
         if rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
@@ -197,11 +199,11 @@ class NominationForm(_CandidateForm):
 class NominationsForm(StepForm):
     """The form for nominating several candidates with one proposer; each post has two more lines than seats."""
 
-    hint = WHO
+    hint = PERSON_HELP_TEXT
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
-    of_age = _of_age()
+    of_age = _build_of_age_field()
 
     def prepare(self) -> None:
         """Add a name field and a sex field for each line."""
@@ -213,7 +215,7 @@ class NominationsForm(StepForm):
         unfilled = {post: seats - len(state.seated[post]) for post, seats in state.seats.items()}
         self.lines = {f"{post}{n}": post for post, seats in unfilled.items() if seats for n in range(1, seats + 3)}
         for name, post in self.lines.items():
-            label = f"{wording.office(state.rules, post)} {name.removeprefix(post)}"
+            label = f"{wording.get_post_title(state.rules, post)} {name.removeprefix(post)}"
             self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
             self.fields[f"{name}_woman"] = forms.ChoiceField(
                 label=f"{label} {gettext('性别')}", choices=sexes, required=False
@@ -253,7 +255,7 @@ class ApprovalForm(StepForm):
     def prepare(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
-        rows = [one for one in plan.standing(self.file) if not (one.checked or one.withdrawn)]
+        rows = [one for one in plan.list_candidate_rows(self.file) if not (one.checked or one.withdrawn)]
         votes = {one.row.order: preparing.count_recommendations(state, str(one.row.order))[0] for one in rows}
         said = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         self.set_choices(
@@ -268,7 +270,7 @@ class ApprovalForm(StepForm):
             self.fields["checker"].help_text = _("比如：街道党工委〔2027〕3 号")
 
 
-class OfCandidateForm(StepForm):
+class CandidateStepForm(StepForm):
     """A form for a step that concerns one candidate."""
 
     def arguments(self) -> dict[str, Any]:
@@ -276,17 +278,17 @@ class OfCandidateForm(StepForm):
         return {**super().arguments(), "order": self.about.order}
 
 
-class DescriptionForm(OfCandidateForm, _CandidateForm):
+class CandidateProfileForm(CandidateStepForm, _CandidateForm):
     """The form for a candidate's statement and pledges."""
 
-    speech = text(_("任职设想（公开）"), 1000, rows=5, required=False)
+    speech = build_multiline_field(_("任职设想（公开）"), 1000, rows=5, required=False)
 
     def prepare(self) -> None:
         """Add fields for the candidate's pledges so far and up to two more."""
         super().prepare()
         row, state, key = self.about, self.file.state, str(self.about.order)
         pledges = self.file.pledges.get(row.pk, [])
-        self.room = range(min(MOST_PLEDGES, len(pledges) + 2))
+        self.room = range(min(MAX_PLEDGES, len(pledges) + 2))
         for n in self.room:
             self.fields[f"pledge{n}"] = forms.CharField(
                 label=gettext("承诺 %(n)s") % {"n": n + 1}, max_length=120, required=False
@@ -316,7 +318,7 @@ class DescriptionForm(OfCandidateForm, _CandidateForm):
         return {**data, "pledges": [pair for pair in pairs if any(pair)]}
 
 
-class CheckForm(OfCandidateForm):
+class EligibilityCheckForm(CandidateStepForm):
     """The form for who found a candidate eligible; for a write-in it also asks about close relatives."""
 
     checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("比如：选举委员会，或者街道党工委"))
@@ -327,11 +329,11 @@ class CheckForm(OfCandidateForm):
 
     def prepare(self) -> None:
         """Offer the other candidates as close relatives, for a write-in only."""
-        others = [one.row for one in plan.standing(self.file) if one.row != self.about and not one.withdrawn]
+        others = [one.row for one in plan.list_candidate_rows(self.file) if one.row != self.about and not one.withdrawn]
         self.set_choices("kin", [(one.order, str(one)) for one in others if not self.about.stands])
 
 
-class WithdrawalForm(OfCandidateForm):
+class WithdrawalForm(CandidateStepForm):
     """The form for the public reason why a candidate no longer stands."""
 
     reason = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("比如：本人退出；不符合条件"))

@@ -7,22 +7,22 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.holding import Who
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.actions.holding import PersonOrName
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.core.access import person_lookup
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.identity import parse_unregistered_name
 
-WHO = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
+PERSON_HELP_TEXT = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
 
 
-def text(label: Any, most: int, rows: int = 3, **more: Any) -> forms.CharField:
+def build_multiline_field(label: Any, most: int, rows: int = 3, **more: Any) -> forms.CharField:
     """Build a form field for a few lines of text."""
     return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **more)
 
 
-def yes_or_no(label: Any, yes: Any, no: Any) -> forms.Field:
+def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:
     """Build a required yes/no radio field that cleans to a boolean."""
     choices = [("yes", yes), ("no", no)]
     return forms.TypedChoiceField(label=label, choices=choices, coerce="yes".__eq__, widget=forms.RadioSelect)
@@ -33,7 +33,7 @@ class StepForm(TokenForm):
 
     people: tuple[str, ...] = ()
 
-    def __init__(self, *args: Any, file: File, viewer: Viewer, about: Any = None, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, file: ElectionFile, viewer: Viewer, about: Any = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.file, self.viewer, self.about = file, viewer, about
         self.prepare()
@@ -51,7 +51,7 @@ class StepForm(TokenForm):
         elif not choices and not field.required:
             del self.fields[name]
 
-    def resolve_person(self, name: str) -> Who:
+    def resolve_person(self, name: str) -> PersonOrName:
         """Return the person or unregistered name in a field; if the match is uncertain, the form asks."""
         typed: str = self.cleaned_data[name]
         if (stranger := parse_unregistered_name(typed)) is not None:

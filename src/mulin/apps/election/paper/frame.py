@@ -11,22 +11,22 @@ from typing import Any
 from django.utils import dateformat, timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.core.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Block, Column, ListSheet, Poster, Record
 
 
-def long_day(day: date) -> str:
+def format_long_date(day: date) -> str:
     """Format a date in full, as in 2026年12月25日."""
     return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
 
 
 @dataclass
-class Frame:
+class ElectionLetterhead:
     """The shared data of an election's printouts: election, public URL, seat code URL, date and register day code."""
 
-    file: File
+    file: ElectionFile
     link: str
     door: str
     day: date
@@ -47,7 +47,7 @@ class Frame:
     def when(self) -> str:
         """Return the date and time of the vote as text."""
         state = self.file.state
-        return f"{long_day(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
+        return f"{format_long_date(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
 
     def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
         """Build a wall notice, set on one page if it stays legible."""

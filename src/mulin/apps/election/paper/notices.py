@@ -11,12 +11,12 @@ from itertools import groupby
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.paper.frame import Frame, long_day
+from mulin.apps.election.paper.frame import ElectionLetterhead, format_long_date
 from mulin.apps.election.queries import count, plan, register
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.preparing import NOTICES
-from mulin.apps.election.rules.usual import Rules
+from mulin.apps.election.rules.usual import ElectionRules
 from mulin.core.language import is_english_active
 from mulin.core.meetings.models import Capacity
 from mulin.core.places.models import Kind
@@ -37,48 +37,60 @@ from mulin.engines.typeset import (
     Table,
 )
 
-ACROSS = 6  # names in a line of the voters' list
+NAMES_PER_LINE = 6  # names in a line of the voters' list
 
 
-def _facts(frame: Frame) -> Facts:
+def _build_election_facts_block(frame: ElectionLetterhead) -> Facts:
     state = frame.file.state
-    who = wording.figure(state.rules, "code").words
-    return Facts([(_("时间"), frame.when), (_("地点"), state.room), (_("名额"), plan.seats(state)), (_("谁来选"), who)])
+    who = wording.get_rule_figure(state.rules, "code").words
+    return Facts(
+        [
+            (_("时间"), frame.when),
+            (_("地点"), state.room),
+            (_("名额"), plan.describe_election_seats(state)),
+            (_("谁来选"), who),
+        ]
+    )
 
 
-def _rules(frame: Frame, *names: str) -> Points:
-    found = [one for one in wording.figures(frame.file.state.rules) if one.name in names]
+def _build_rules_block(frame: ElectionLetterhead, *names: str) -> Points:
+    found = [one for one in wording.list_rule_figures(frame.file.state.rules) if one.name in names]
     return Points([Point(_("%(title)s：%(words)s") % vars(one), one.ground) for one in found])
 
 
-def day(frame: Frame) -> list[Poster]:
+def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the election day and the deadlines that precede it."""
     dates = Table(
         [Column(_("最迟"), 2), Column(_("什么事"), 3)],
-        [[long_day(one.day), one.title] for one in plan.dates(frame.file.state)],
+        [[format_long_date(one.day), one.title] for one in plan.list_election_dates(frame.file.state)],
     )
-    return [frame.build_poster(NOTICES["day"], [_facts(frame), dates, _rules(frame, "proposers", "proxies")])]
+    return [
+        frame.build_poster(
+            NOTICES["day"],
+            [_build_election_facts_block(frame), dates, _build_rules_block(frame, "proposers", "proxies")],
+        )
+    ]
 
 
-def _words(one: plan.Standing) -> str:
+def _summarize_candidate_platform(one: plan.CandidateRow) -> str:
     """Return the beginning of a candidate's statement followed by all the pledges."""
     said = [Truncator(one.row.speech).chars(200)]
     for row in one.pledges:
-        by = _("%(day)s以前") % {"day": long_day(row.due_on)} if row.due_on else ""
+        by = _("%(day)s以前") % {"day": format_long_date(row.due_on)} if row.due_on else ""
         words = _("%(name)s（%(note)s）") % {"name": row.text, "note": by} if by else row.text
         said.append(_("%(title)s：%(words)s") % {"title": _("承诺"), "words": words})
     return "　".join(filter(None, said))
 
 
-def candidates(frame: Frame) -> list[Poster]:
+def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the candidates with proposers and pledges; all names head the first page."""
-    standing = [one for one in plan.standing(frame.file) if not one.withdrawn]
+    standing = [one for one in plan.list_candidate_rows(frame.file) if not one.withdrawn]
     names, rows = defaultdict(list), []
     for one in standing:
         names[one.posts].append(str(one.row))
         checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("还没有审查")
-        rows.append([str(one.row), _("，").join([one.proposed, checked]), _words(one)])
-    blocks: list[Block] = [_facts(frame)]
+        rows.append([str(one.row), _("，").join([one.proposed, checked]), _summarize_candidate_platform(one)])
+    blocks: list[Block] = [_build_election_facts_block(frame)]
     if rows:
         lines = (
             _("%(title)s：%(words)s") % {"title": posts, "words": _("、").join(who)} for posts, who in names.items()
@@ -88,9 +100,9 @@ def candidates(frame: Frame) -> list[Poster]:
     return [frame.build_poster(NOTICES["candidates"], blocks, paper="A3")]
 
 
-def voting(frame: Frame) -> list[Poster]:
+def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice on where and how to vote, and on what the count does and does not prove."""
-    file, blocks = frame.file, list[Block]([_facts(frame)])
+    file, blocks = frame.file, list[Block]([_build_election_facts_block(frame)])
     if not file.state.rules.in_hall and file.state.boxes:
         rows = []
         for box in file.row.boxes.filter(order__in=file.state.boxes).prefetch_related("places"):
@@ -98,20 +110,20 @@ def voting(frame: Frame) -> list[Poster]:
             rows.append([box.name, _("上门，给行动不便的选民") if box.mobile else served])
         blocks.append(Table([Column(_("在哪里投票"), 2), Column(_("谁"), 3)], rows))
     blocks += [
-        Paragraph(how_to_mark() + _("会场有秘密写票处。看不清、写不了的，可以请信得过的人帮忙。")),
-        _rules(frame, "turnout", "majority", "void"),
+        Paragraph(describe_ballot_marking() + _("会场有秘密写票处。看不清、写不了的，可以请信得过的人帮忙。")),
+        _build_rules_block(frame, "turnout", "majority", "void"),
         Heading(_("这样计票，能证明什么")),
-        Points([Point(one) for one in reasons.honest()]),
+        Points([Point(one) for one in reasons.describe_count_guarantees()]),
     ]
     return [frame.build_poster(NOTICES["voting"], blocks, paper="A3")]
 
 
-def how_to_mark() -> str:
+def describe_ballot_marking() -> str:
     """Return the instructions for marking a ballot, identical on the notice and on the ballot."""
     return _("赞成画 ○，反对画 ×，不画是弃权。另选他人，把名字写在空格里，再画 ○。每个职务画的 ○ 不能多于名额。")
 
 
-def _votes(report: count.Report) -> Table:
+def _build_votes_table(report: count.VoteReport) -> Table:
     """Build a result's table with a row per name and, if several tables counted, each one's votes in favour."""
     several = len(report.vote.piles) > 1
     post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if is_english_active() else (4, 10, 3, 10)
@@ -137,11 +149,11 @@ def _votes(report: count.Report) -> Table:
     return Table(columns, rows)
 
 
-def _paragraph(sentences: list[str]) -> Paragraph:
+def _join_into_paragraph(sentences: list[str]) -> Paragraph:
     return Paragraph((" " if is_english_active() else "").join(one.strip() for one in sentences))
 
 
-def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
+def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) -> Iterator[Block]:
     vote = report.vote
     yield Heading(report.title)
     if report.set_aside:
@@ -156,46 +168,51 @@ def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
         each += [said % {"tables": _("、").join(map(str, one.tables)), "n": one.sums.papers} for one in vote.piles]
     if each:
         papers.append(_("；").join(each) + _("。"))
-    yield _paragraph(papers)
+    yield _join_into_paragraph(papers)
     if report.posts:
-        yield _votes(report)
+        yield _build_votes_table(report)
     if report.sums and any(post.void > report.sums.void for post in report.posts):
-        yield Paragraph(wording.cited(rules, "void"))
+        yield Paragraph(wording.format_rule_citation(rules, "void"))
     if report.notes:
-        yield _paragraph(report.notes)
+        yield _join_into_paragraph(report.notes)
 
 
-def result(frame: Frame) -> list[Poster]:
+def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the result notice: the winners, and every vote with its figures and rules."""
     file, state = frame.file, frame.file.state
     blocks: list[Block] = []
-    if won := plan.elected(file):
+    if won := plan.list_elected_by_post(file):
         heading = _("当选的人")
         term = _("任期 %(n)s 年。") % {"n": state.rules.term_years}
         vacant = _("还有 %(n)s 个名额没有选出。") % {"n": state.open_seats} if state.open_seats else ""
         names = "\n".join(_("%(title)s：%(words)s") % {"title": post, "words": who} for post, who in won)
         blocks.append(Framed(f"{heading}\n{names}", term + vacant, "good"))
-    blocks.append(Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {plan.seats(state)}"))
-    reports = count.list_holding_first(file)
+    blocks.append(
+        Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {plan.describe_election_seats(state)}")
+    )
+    reports = count.list_reports_valid_first(file)
     blocks += (
-        [block for one in reports for block in _report(one, state.rules)]
+        [block for one in reports for block in _build_vote_report_blocks(one, state.rules)]
         if reports
         else [Paragraph(_("还没有选举结果。"))]
     )
-    gone = [f"{one.row} {one.withdrawn}" for one in plan.standing(file) if one.withdrawn]
+    gone = [f"{one.row} {one.withdrawn}" for one in plan.list_candidate_rows(file) if one.withdrawn]
     blocks += [Paragraph(_("退出的：%(who)s") % {"who": _("；").join(gone)})] if gone else []
     closing = [_("批准：%(body)s。") % {"body": state.approved_by}] if state.approved_by else []
-    blocks += [Paragraph(one) for one in (*closing, *count.list_rulings(file), wording.describe_objecting(state.rules))]
+    blocks += [
+        Paragraph(one)
+        for one in (*closing, *count.describe_result_rulings(file), wording.describe_how_to_object(state.rules))
+    ]
     blocks.append(Signing([_("监票人"), _("主持人")]))
     dated = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day on which it hung
     return [dated.build_poster(NOTICES["result"], blocks, paper="A3")]
 
 
-def _homes(file: File) -> list[tuple[str, str]]:
+def _list_voters_with_buildings(file: ElectionFile) -> list[tuple[str, str]]:
     """Return each voter's building or hamlet and name; door numbers are kept off the posted list."""
-    titles = {place.pk: title for place, title in register.parts(file)}
+    titles = {place.pk: title for place, title in register.list_community_subplaces(file)}
     found = []
-    for voter in register.by_door(file):
+    for voter in register.list_voters_by_door(file):
         place = voter.person.place if voter.person else None
         if place and place.kind == Kind.DOOR:
             place = place.parent
@@ -203,7 +220,7 @@ def _homes(file: File) -> list[tuple[str, str]]:
     return found
 
 
-def voters(frame: Frame) -> list[ListSheet]:
+def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the voter list for posting, several neighbours to a line so that thousands fit a notice board."""
     file, rules = frame.file, frame.file.state.rules
     if file.row.meeting:
@@ -211,29 +228,34 @@ def voters(frame: Frame) -> list[ListSheet]:
             ("", one.name) for one in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
         ]
     else:
-        listed = _homes(file)
+        listed = _list_voters_with_buildings(file)
     require(listed, _("名单上还没有人。"))
     rows = []
     for home, pairs in groupby(listed, key=lambda pair: pair[0]):
         names = [name for _home, name in pairs]
-        rows += [[home, *(names[at : at + ACROSS] + [""] * ACROSS)[:ACROSS]] for at in range(0, len(names), ACROSS)]
-    columns = [Column(_("住处"), 7), *[Column(_("姓名"), 4)] * ACROSS]
+        rows += [
+            [home, *(names[at : at + NAMES_PER_LINE] + [""] * NAMES_PER_LINE)[:NAMES_PER_LINE]]
+            for at in range(0, len(names), NAMES_PER_LINE)
+        ]
+    columns = [Column(_("住处"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
     if file.row.meeting:
         columns, rows = columns[1:], [row[1:] for row in rows]
     intro = [_("%(when)s 投票，共 %(n)s 位。") % {"when": frame.when, "n": len(listed)}]
     if rules.objection_days:
         last = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
         intro.append(
-            _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": long_day(last)}
-            + wording.cited(rules, "ruling_days")
+            _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": format_long_date(last)}
+            + wording.format_rule_citation(rules, "ruling_days")
         )
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
 
 
-def proxies(frame: Frame) -> list[ListSheet]:
+def build_proxy_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the posted list of proxies and their holders."""
-    rows = [[one.name, one.holder.name] for one in register.by_door(frame.file) if one.holder]
-    intro = [_("共 %(n)s 位委托。") % {"n": len(rows)} + wording.cited(frame.file.state.rules, "proxies")]
+    rows = [[one.name, one.holder.name] for one in register.list_voters_by_door(frame.file) if one.holder]
+    intro = [
+        _("共 %(n)s 位委托。") % {"n": len(rows)} + wording.format_rule_citation(frame.file.state.rules, "proxies")
+    ]
     return [
         frame.build_list_sheet(
             NOTICES["proxies"], [Column(_("委托人")), Column(_("受托人"))], rows, intro, blank_rows=int(not rows)
@@ -241,11 +263,11 @@ def proxies(frame: Frame) -> list[ListSheet]:
     ]
 
 
-def rulings(frame: Frame) -> list[Record]:
+def build_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
     """Build the notice of rulings on objections to the voter list, without the objectors' names or texts."""
     pairs = zip(frame.file.row.objections.select_related("ruling"), frame.file.state.objections, strict=True)
     rows = [
-        [long_day(row.on), _("成立，名单照改") if one.upheld else _("不成立"), row.ruling.text]
+        [format_long_date(row.on), _("成立，名单照改") if one.upheld else _("不成立"), row.ruling.text]
         for row, one in pairs
         if row.ruling and not one.vote
     ]
@@ -254,7 +276,7 @@ def rulings(frame: Frame) -> list[Record]:
     return [frame.build_record_sheet(NOTICES["rulings"], [table, Signing([_("选举委员会")])])]
 
 
-def forms(frame: Frame) -> list[Record]:
+def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
     """Build the blank forms for an objection, a nomination with signatures, and a proxy."""
     rules = frame.file.state.rules
 
@@ -267,11 +289,14 @@ def forms(frame: Frame) -> list[Record]:
     made = [
         frame.build_record_sheet(_("对名单的申诉"), [blanks(_("姓名"), _("门牌"), _("电话")), words, signed]),
         frame.build_record_sheet(
-            _("联名提名表"), [blanks(_("候选人"), _("职务")), Paragraph(wording.cited(rules, "proposers")), names]
+            _("联名提名表"),
+            [blanks(_("候选人"), _("职务")), Paragraph(wording.format_rule_citation(rules, "proposers")), names],
         ),
     ]
     if rules.proxies:
-        said = Paragraph(_("选举期间我外出，委托下面这位选民代我投票。") + wording.cited(rules, "proxies"))
+        said = Paragraph(
+            _("选举期间我外出，委托下面这位选民代我投票。") + wording.format_rule_citation(rules, "proxies")
+        )
         who = blanks(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
         made.append(
             frame.build_record_sheet(_("委托投票书"), [said, who, Signing([_("委托人"), _("受托人"), _("日期")])])

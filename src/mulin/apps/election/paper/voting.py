@@ -8,14 +8,14 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.counting import code_of
+from mulin.apps.election.actions.counting import compute_seat_code
 from mulin.apps.election.models import Box, Seat, Voter
-from mulin.apps.election.paper.frame import Frame
-from mulin.apps.election.paper.notices import how_to_mark
+from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.paper.notices import describe_ballot_marking
 from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules import reasons, wording
-from mulin.apps.election.rules.voting import current
+from mulin.apps.election.rules.voting import get_running_vote
 from mulin.core.refusals import require
 from mulin.engines.typeset import (
     Block,
@@ -31,10 +31,10 @@ from mulin.engines.typeset import (
     Table,
 )
 
-PER_FILE = 200  # ballots
+BALLOTS_PER_FILE = 200  # ballots
 
 
-def ballots(frame: Frame, first: int) -> list[ElectionBallot]:
+def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[ElectionBallot]:
     """Build the running vote's ballots from stub `first` on; withdrawn names stay, so all ballots are alike."""
     file, vote = frame.file, frame.file.state.running
     if vote is None or first < 1:
@@ -42,7 +42,7 @@ def ballots(frame: Frame, first: int) -> list[ElectionBallot]:
     heading = _("%(post)s（推荐 %(n)s 名）") if vote.recommending else _("%(post)s（选 %(n)s 名）")
     contests = [
         Contest(
-            heading % {"post": wording.office(file.state.rules, post.key), "n": post.seats},
+            heading % {"post": wording.get_post_title(file.state.rules, post.key), "n": post.seats},
             [(file.candidates[key].name, file.candidates[key].note) for key in post.names],
             post.seats,
         )
@@ -54,22 +54,23 @@ def ballots(frame: Frame, first: int) -> list[ElectionBallot]:
         ElectionBallot(
             election=str(file.row),
             title=title,
-            vote=reasons.title(file.state, vote),
+            vote=reasons.format_vote_title(file.state, vote),
             contests=contests,
-            rule=(recommend if vote.recommending else _("候选人按姓氏笔画排列。") + how_to_mark()) + _("不要签名。"),
+            rule=(recommend if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking())
+            + _("不要签名。"),
             write_in=_("推荐他人") if vote.recommending else _("另选他人"),
             seal=_("盖章处"),
             stub=_("存根 第 %(n)s 号") % {"n": f"{n:04}"},
             tear=_("发票时沿虚线撕下，存根留在发票处"),
             number=file.number,
         )
-        for n in range(first, min(vote.printed + 1, first + PER_FILE))
+        for n in range(first, min(vote.printed + 1, first + BALLOTS_PER_FILE))
     ]
 
 
-def signing(frame: Frame) -> list[ListSheet]:
+def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build each box's sheet on which voters sign for ballots; a proxy is listed right below its holder."""
-    stations, voters = register.Stations(frame.file), register.by_door(frame.file)
+    stations, voters = register.StationAssigner(frame.file), register.list_voters_by_door(frame.file)
     givers: dict[int | None, list[Voter]] = defaultdict(list)
     for one in voters:
         givers[one.holder_id].append(one)
@@ -92,10 +93,10 @@ def signing(frame: Frame) -> list[ListSheet]:
     ]
 
 
-def custody(frame: Frame) -> list[Record]:
+def build_box_custody_sheets(frame: ElectionLetterhead) -> list[Record]:
     """Build the sheet that travels with each ballot box, recording its custodians and ballot figures."""
     file, made = frame.file, []
-    vote = current(file.state, "voting", "counting")
+    vote = get_running_vote(file.state, "voting", "counting")
     columns = [Column(_("时间"), 2), Column(_("封条号"), 2), Column(_("看管的人签名"), 5)]
     names = (_("发给选民多少张"), _("写坏换回多少张"), _("没用剩下多少张"), _("箱里收回多少张"))
     for order in file.state.boxes:
@@ -115,18 +116,18 @@ def custody(frame: Frame) -> list[Record]:
     return made
 
 
-def counting(frame: Frame) -> list[Record]:
+def build_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
     """Build a tally sheet per counting table, for counting by hand alongside the devices or in a power cut."""
     file = frame.file
-    vote = current(file.state, "voting", "counting")
+    vote = get_running_vote(file.state, "voting", "counting")
     rows, numbers = [], {line: n for n, line in enumerate(vote.ballot.lines, 1)}
     for post in vote.posts:
-        title = wording.office(file.state.rules, post.key)
+        title = wording.get_post_title(file.state.rules, post.key)
         for key in post.names:
             struck = _("已退出") if key in vote.ballot.struck else ""
             rows.append([title, f"{numbers[post.key, key]}　{file.get_candidate_name(key)}", struck, "", ""])
         rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
-    offices = [wording.office(file.state.rules, post.key) for post in vote.posts]
+    offices = [wording.get_post_title(file.state.rules, post.key) for post in vote.posts]
     spoiled = [
         (_("只有%(post)s这一栏无效的张数") % {"post": one}, "") for one in offices if len(offices) > 1 and vote.on_paper
     ]
@@ -143,21 +144,21 @@ def counting(frame: Frame) -> list[Record]:
         Facts([(_("这一桌一共多少张"), ""), (_("整张无效"), ""), *spoiled]),
         Signing([str(one) for one in Seat.Role.labels]),
     ]
-    title, name = _("%(vote)s计票单 第 %(n)s 桌"), reasons.title(file.state, vote)
+    title, name = _("%(vote)s计票单 第 %(n)s 桌"), reasons.format_vote_title(file.state, vote)
     return [frame.build_record_sheet(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
 
 
-def seated(file: File) -> QuerySet[Seat]:
+def list_active_seats(file: ElectionFile) -> QuerySet[Seat]:
     """Return the occupied seats at the counting tables of the running vote."""
-    vote = current(file.state, "voting", "counting")
+    vote = get_running_vote(file.state, "voting", "counting")
     return Seat.objects.filter(table__election=file.row, table__vote=vote.number, relieved=False)
 
 
-def seats(frame: Frame) -> list[Record]:
+def build_seat_code_sheets(frame: ElectionLetterhead) -> list[Record]:
     """Build a sheet per counting seat with its access code, instructions and a declaration to sign."""
     file = frame.file
-    vote = current(file.state, "voting", "counting")
-    rows = seated(file).select_related("table")
+    vote = get_running_vote(file.state, "voting", "counting")
+    rows = list_active_seats(file).select_related("table")
     require(rows, _("还没有计票桌。"))
     typist = _("听唱票，在自己的设备上录。不看另一位的，也不商量。没有网照样录。")
     tasks = {
@@ -180,9 +181,9 @@ def seats(frame: Frame) -> list[Record]:
             said = _("扫右上角的码，或者打开 %(link)s 输入这个口令。不要给别人看；计票结束就作废。") % {
                 "link": frame.door
             }
-            blocks.append(Framed(code_of(seat), said))
+            blocks.append(Framed(compute_seat_code(seat), said))
             # The code is in the URL fragment, which browsers do not send to the server.
-            more = {"link": f"{frame.door}#{code_of(seat)}", "scan": _("扫码入座")}
+            more = {"link": f"{frame.door}#{compute_seat_code(seat)}", "scan": _("扫码入座")}
         blocks += [
             Paragraph(_("候选人是：%(names)s。我不是候选人，也不是他们的近亲属。") % {"names": standing}),
             Signing([_("签名"), _("日期")]),

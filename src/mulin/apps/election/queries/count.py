@@ -11,9 +11,9 @@ from django.db.models import Count, Max, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Objection, Sheet, Table
-from mulin.apps.election.queries.file import File, spelling_digest
+from mulin.apps.election.queries.file import ElectionFile, compute_spelling_digest
 from mulin.apps.election.rules import marks, paper_sums, reasons, wording
-from mulin.apps.election.rules.state import Papers, Pile, Vote
+from mulin.apps.election.rules.state import BallotFigures, Pile, Vote
 from mulin.core.places.normal import build_name_key
 from mulin.core.records.models import Attachment
 from mulin.engines import tally
@@ -23,7 +23,7 @@ STROKES = ((3, 3, "h14"), (10, 3, "v14"), (10, 10, "h6"), (5, 8, "v9"), (2, 17, 
 GLYPH, ACROSS = 20, 20  # the side of one 正, and how many fill a line of the wall at full size
 
 
-def sums(file: File, vote: Vote, tables: Iterable[int] | None = None) -> tally.Sums:
+def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | None = None) -> tally.Sums:
     """Add up the settled ballots and paper totals of the given counting tables, or of all."""
     rows = Sheet.objects.filter(table__election=file.row, table__vote=vote.number).exclude(agreed="")
     if tables is not None:
@@ -31,47 +31,53 @@ def sums(file: File, vote: Vote, tables: Iterable[int] | None = None) -> tally.S
     key_of = file.build_write_in_resolver(vote)
     # Equal readings have equal texts, so the database groups them and each is parsed only once.
     alike = list(rows.values_list("agreed", "table__order").annotate(times=Count("pk")).order_by())
-    typed = (repeat(marks.read(text, key_of), times) for text, table, times in alike if table not in vote.on_paper)
+    typed = (
+        repeat(marks.parse_ballot_reading(text, key_of), times)
+        for text, table, times in alike
+        if table not in vote.on_paper
+    )
     total = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed))
     handed_in = [
-        paper_sums.add_up(vote.ballot, paper_sums.read(text), key_of, file.get_candidate_name)
+        paper_sums.convert_paper_totals(
+            vote.ballot, paper_sums.parse_paper_totals(text), key_of, file.get_candidate_name
+        )
         for text, table, _times in alike
         if table in vote.on_paper
     ]
     return tally.total(vote.ballot, [total, *handed_in]) if handed_in else total
 
 
-def list_spellings(file: File, vote: Vote) -> dict[str, str]:
+def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
     """Return the write-in names as typed, keyed by their normalised form without dots or spaces."""
     sheets = Sheet.objects.filter(table__election=file.row, table__vote=vote.number)
     # In a ballot's stored text, each write-in is on a line of its own.
-    rows = sheets.filter(Q(agreed__contains="\n") | Q(number=paper_sums.SHEET)).exclude(agreed="")
+    rows = sheets.filter(Q(agreed__contains="\n") | Q(number=paper_sums.TOTALS_SHEET_NUMBER)).exclude(agreed="")
     names: list[str] = []
     for number, text in rows.order_by("pk").values_list("number", "agreed"):
-        if number == paper_sums.SHEET:
-            names += chain.from_iterable(paper_sums.read(text).written.values())
+        if number == paper_sums.TOTALS_SHEET_NUMBER:
+            names += chain.from_iterable(paper_sums.parse_paper_totals(text).written.values())
         else:
-            names += [name for _post, name in marks.read(text).written]
+            names += [name for _post, name in marks.parse_ballot_reading(text).written]
     return {build_name_key(name): name for name in names}
 
 
-def _describe_joins(file: File, vote: Vote) -> list[str]:
+def _describe_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
     said = _("另选的“%(written)s”算作%(name)s。")
     return [
-        said % {"written": name, "name": file.get_candidate_name(vote.joined[spelling_digest(name)])}
-        for name in (sorted(list_spellings(file, vote).values()) if vote.joined else ())
-        if spelling_digest(name) in vote.joined
+        said % {"written": name, "name": file.get_candidate_name(vote.joined[compute_spelling_digest(name)])}
+        for name in (sorted(list_write_in_spellings(file, vote).values()) if vote.joined else ())
+        if compute_spelling_digest(name) in vote.joined
     ]
 
 
-def disputed(**where: object) -> QuerySet[Sheet]:
+def list_disputed_ballots(**where: object) -> QuerySet[Sheet]:
     """Return the ballots that the two typists entered differently and the scrutineer has not ruled on."""
-    rows = Sheet.objects.filter(BOTH_TYPED, agreed="", **where).exclude(number=paper_sums.SHEET)
+    rows = Sheet.objects.filter(BOTH_TYPED, agreed="", **where).exclude(number=paper_sums.TOTALS_SHEET_NUMBER)
     return rows.order_by("table__order", "number")
 
 
 @dataclass(frozen=True)
-class Progress:
+class TableProgress:
     """A counting table's progress: each typist's last ballot, and the numbers settled and disputed."""
 
     order: int
@@ -83,7 +89,7 @@ class Progress:
     on_paper: bool = False
 
 
-def progress(file: File, vote: Vote, order: int | None = None) -> list[Progress]:
+def list_table_progress(file: ElectionFile, vote: Vote, order: int | None = None) -> list[TableProgress]:
     """Return the progress of every counting table of a vote, or of one."""
     rows = Table.objects.filter(election=file.row, vote=vote.number, **({"order": order} if order else {}))
     first, second = Q(sheets__first__gt=""), Q(sheets__second__gt="")
@@ -93,24 +99,26 @@ def progress(file: File, vote: Vote, order: int | None = None) -> list[Progress]
         settled=Count("sheets", filter=Q(sheets__agreed__gt="")),
         disputed=Count("sheets", filter=first & second & Q(sheets__agreed="")),
     ).values_list("order", "one", "other", "settled", "disputed")
-    found = [Progress(*row, closed=vote.tables.get(row[0]) is not None) for row in figures.order_by("order")]
-    return [_count_handed_in(vote, one) if one.order in vote.on_paper else one for one in found]
+    found = [TableProgress(*row, closed=vote.tables.get(row[0]) is not None) for row in figures.order_by("order")]
+    return [_adjust_for_paper_table(vote, one) if one.order in vote.on_paper else one for one in found]
 
 
-def _count_handed_in(vote: Vote, one: Progress) -> Progress:
+def _adjust_for_paper_table(vote: Vote, one: TableProgress) -> TableProgress:
     closed = vote.tables[one.order]
     return replace(one, settled=closed.papers if closed else 0, on_paper=True)
 
 
-def differences(file: File, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
+def list_reading_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
     """Return the lines on which a ballot's two readings differ, each with what both typists entered."""
-    found = tally.differences(vote.ballot, marks.read(sheet.first), marks.read(sheet.second))
+    found = tally.differences(
+        vote.ballot, marks.parse_ballot_reading(sheet.first), marks.parse_ballot_reading(sheet.second)
+    )
     rules, printed, rows = file.state.rules, set(vote.ballot.lines), []
     for one in found:
         if one.post:
             name = file.get_candidate_name(one.name) if (one.post, one.name) in printed else one.name
             words = (str(marks.MARKS[one.first]), str(marks.MARKS[one.second]))
-            rows.append((f"{wording.office(rules, one.post)} {name}", *words))
+            rows.append((f"{wording.get_post_title(rules, one.post)} {name}", *words))
         else:
             said = [str(marks.WHOLE[marks.VOID if mark == tally.FOR else ""]) for mark in (one.first, one.second)]
             rows.append((str(marks.PAPER), said[0], said[1]))
@@ -118,7 +126,7 @@ def differences(file: File, vote: Vote, sheet: Sheet) -> list[tuple[str, str, st
 
 
 @dataclass(frozen=True)
-class Row:
+class CandidateResultRow:
     """One name in a vote's result; `piles` holds its totals in each published group of tables."""
 
     name: str
@@ -147,25 +155,25 @@ class Row:
 
 
 @dataclass(frozen=True)
-class Post:
+class PostResult:
     """The result of a vote for one post."""
 
     title: str
     seats: int
     void: int
-    rows: list[Row]
+    rows: list[CandidateResultRow]
 
 
 @dataclass(frozen=True)
-class Report:
+class VoteReport:
     """A vote as published; `notes` explain why it is valid or void."""
 
     vote: Vote
     title: str
     sums: tally.Sums | None
     notes: list[str]
-    posts: list[Post]
-    boxes: list[tuple[str, Papers]]
+    posts: list[PostResult]
+    boxes: list[tuple[str, BallotFigures]]
     set_aside: str = ""
     photos: Sequence[tuple[int, Attachment]] = ()
 
@@ -180,7 +188,7 @@ class Report:
     @property
     def method(self) -> str:
         """Describe the counting method."""
-        return reasons.method(self.vote) if self.sums else ""
+        return reasons.describe_counting_method(self.vote) if self.sums else ""
 
     @property
     def piles(self) -> list[tuple[Pile, list[tuple[str, tally.Line]]]]:
@@ -189,14 +197,14 @@ class Report:
         return [(pile, [(name, row.piles[at]) for name, row in rows]) for at, pile in enumerate(self.vote.piles)]
 
 
-def _in_pile(sums: tally.Sums, line: tally.Line) -> tally.Line:
+def _get_pile_line(sums: tally.Sums, line: tally.Line) -> tally.Line:
     """Return a name's totals in one pile, or a line without votes for a name written in only elsewhere."""
     void = sums.void_posts[line.post]
     absent = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
     return next((one for one in sums.lines if (one.post, one.name) == (line.post, line.name)), absent)
 
 
-def posts(file: File, vote: Vote, total: tally.Sums) -> list[Post]:
+def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
     outcomes = {(one.post, one.name): one for one in vote.result.outcomes} if vote.result else {}
     most = max((line.yes for line in total.lines), default=0)
@@ -205,19 +213,23 @@ def posts(file: File, vote: Vote, total: tally.Sums) -> list[Post]:
         rows = []
         for line in (one for one in total.lines if one.post == post.key):
             one = outcomes.get((line.post, line.name))
-            piles = [_in_pile(pile.sums, line) for pile in vote.piles]
-            said = reasons.outcome(file.state, one, file.get_candidate_name) if one else ""
+            piles = [_get_pile_line(pile.sums, line) for pile in vote.piles]
+            said = reasons.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
             elected, struck = bool(one and one.elected and not vote.set_aside), line.name in vote.ballot.struck
             if said and vote.set_aside:
                 said = _("原结果：%(outcome)s") % {"outcome": said}
-            rows.append(Row(file.get_candidate_name(line.name), line, struck, piles, elected, said, stacked))
+            rows.append(
+                CandidateResultRow(file.get_candidate_name(line.name), line, struck, piles, elected, said, stacked)
+            )
         if vote.piles:
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
-        found.append(Post(wording.office(file.state.rules, post.key), post.seats, total.void_posts[post.key], rows))
+        found.append(
+            PostResult(wording.get_post_title(file.state.rules, post.key), post.seats, total.void_posts[post.key], rows)
+        )
     return found
 
 
-def reports(file: File) -> list[Report]:
+def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
     """Return a report on each of an election's finished votes, in order."""
     found, state, photos = [], file.state, list_sheet_photos(file)
     for vote in state.votes:
@@ -225,17 +237,29 @@ def reports(file: File) -> list[Report]:
             [(file.boxes[order].name, one) for order, one in sorted(vote.boxes.items())] if len(vote.boxes) > 1 else []
         )
         if vote.phase == "void":
-            found.append(Report(vote, reasons.title(state, vote), None, [reasons.void(state, vote)], [], boxes))
-        elif vote.ended_at:
-            notes = [*(() if vote.set_aside else reasons.valid(state, vote)), *_describe_joins(file, vote)]
-            aside = reasons.set_aside(state, vote.set_aside) if vote.set_aside else ""
             found.append(
-                Report(
+                VoteReport(
                     vote,
-                    reasons.title(state, vote),
+                    reasons.format_vote_title(state, vote),
+                    None,
+                    [reasons.describe_void_vote(state, vote)],
+                    [],
+                    boxes,
+                )
+            )
+        elif vote.ended_at:
+            notes = [
+                *(() if vote.set_aside else reasons.describe_valid_vote(state, vote)),
+                *_describe_spelling_merges(file, vote),
+            ]
+            aside = reasons.describe_result_set_aside(state, vote.set_aside) if vote.set_aside else ""
+            found.append(
+                VoteReport(
+                    vote,
+                    reasons.format_vote_title(state, vote),
                     vote.sums,
                     notes,
-                    posts(file, vote, vote.sums),
+                    build_post_results(file, vote, vote.sums),
                     boxes,
                     aside,
                     photos.get(vote.number, ()),
@@ -244,22 +268,22 @@ def reports(file: File) -> list[Report]:
     return found
 
 
-def list_holding_first(file: File) -> list[Report]:
+def list_reports_valid_first(file: ElectionFile) -> list[VoteReport]:
     """Return an election's vote reports with the results that were set aside last, so nobody reads them first."""
-    return sorted(reports(file), key=lambda one: bool(one.set_aside))
+    return sorted(list_vote_reports(file), key=lambda one: bool(one.set_aside))
 
 
-def list_contests(file: File) -> QuerySet[Objection]:
+def list_result_objections(file: ElectionFile) -> QuerySet[Objection]:
     """Return the rows of the objections to an election's result, with their private texts."""
     return file.row.objections.filter(order__in=list(file.state.result_objections)).select_related("text", "person")
 
 
-def list_rulings(file: File) -> list[str]:
+def describe_result_rulings(file: ElectionFile) -> list[str]:
     """Return the public sentence on each objection to an election's result."""
-    return [reasons.ruling(file.state, one) for one in file.state.result_objections.values()]
+    return [reasons.describe_objection_ruling(file.state, one) for one in file.state.result_objections.values()]
 
 
-def list_sheet_photos(file: File) -> dict[int, list[tuple[int, Attachment]]]:
+def list_sheet_photos(file: ElectionFile) -> dict[int, list[tuple[int, Attachment]]]:
     """Return the public photos of the signed counting sheets with their tables, by vote."""
     votes = [vote for vote in file.state.votes if vote.photos]
     rows = file.row.thread.attachments.filter(role="sheet", audience=Attachment.PUBLIC) if votes else ()

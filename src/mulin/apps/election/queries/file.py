@@ -13,8 +13,8 @@ from django.db.models import QuerySet
 
 from mulin import canon
 from mulin.apps.election.models import Box, Candidate, Custody, Election, Pledge, Table
-from mulin.apps.election.rules.fold import fold
-from mulin.apps.election.rules.state import State, Vote
+from mulin.apps.election.rules.fold import compute_election_state
+from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
@@ -23,16 +23,16 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.records.writing import load_thread_entries
 from mulin.engines.text.strokes import stroke_key
 
-JOINS = ("thread", "place", "group", "meeting__thread")
-UNKNOWN = "+"  # before a name written in that belongs to no candidate yet
+ELECTION_RELATIONS = ("thread", "place", "group", "meeting__thread")
+WRITE_IN_PREFIX = "+"  # before a name written in that belongs to no candidate yet
 
 
 @dataclass
-class File:
+class ElectionFile:
     """An election's row with the state computed from its entries."""
 
     row: Election
-    state: State
+    state: ElectionState
 
     @property
     def number(self) -> str:
@@ -46,7 +46,7 @@ class File:
 
     def get_candidate_name(self, key: str) -> str:
         """Return a candidate's name as the ballot shows it, or the name in a write-in key."""
-        return key.removeprefix(UNKNOWN) if key.startswith(UNKNOWN) else str(self.candidates[key])
+        return key.removeprefix(WRITE_IN_PREFIX) if key.startswith(WRITE_IN_PREFIX) else str(self.candidates[key])
 
     def sort_by_stroke_order(self, keys: Iterable[str]) -> list[str]:
         """Sort candidate keys into ballot order, by the strokes of their names."""
@@ -75,8 +75,8 @@ class File:
         }
 
         def find_key(name: str) -> str:
-            joined = vote.joined.get(spelling_digest(name)) if vote.joined else None
-            return joined or keys.get(build_name_key(name), UNKNOWN + build_name_key(name))
+            joined = vote.joined.get(compute_spelling_digest(name)) if vote.joined else None
+            return joined or keys.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
 
         return find_key
 
@@ -106,41 +106,49 @@ class File:
         return len(listed), len(listed & {seat.listed for seat in meeting.sitting_seats.values() if not seat.proxy})
 
 
-def elections(viewer: Viewer, purpose: str = "list") -> QuerySet[Election]:
+def list_visible_elections(viewer: Viewer, purpose: str = "list") -> QuerySet[Election]:
     """Return the elections that the viewer may see or, with the purpose `run`, may run; latest first."""
-    return gate.filter_visible(Election.objects.select_related(*JOINS), viewer, purpose).order_by("-starts_at", "-pk")
+    return gate.filter_visible(Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose).order_by(
+        "-starts_at", "-pk"
+    )
 
 
-def of(row: Election) -> File:
+def load_election_file(row: Election) -> ElectionFile:
     """Return an election's row together with the state computed from its entries."""
-    return File(row, fold(load_thread_entries(row.thread)))
+    return ElectionFile(row, compute_election_state(load_thread_entries(row.thread)))
 
 
-def read(number: str, viewer: Viewer, purpose: str = "read") -> File:
+def get_election_file_or_404(number: str, viewer: Viewer, purpose: str = "read") -> ElectionFile:
     """Load the election with this number and its state, or raise 404 if the viewer has no access."""
-    return of(gate.get_visible_or_404(Election.objects.select_related(*JOINS), viewer, purpose, thread__number=number))
+    return load_election_file(
+        gate.get_visible_or_404(
+            Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose, thread__number=number
+        )
+    )
 
 
-def _digest(*parts: Any) -> str:
+def _hash_canonical_json(*parts: Any) -> str:
     return hashlib.sha256(canon.dumps(parts).encode()).hexdigest()
 
 
-def spelling_digest(name: str) -> str:
+def compute_spelling_digest(name: str) -> str:
     """Return the digest that an entry stores instead of a write-in spelling counted for another name."""
-    return _digest(build_name_key(name))
+    return _hash_canonical_json(build_name_key(name))
 
 
-def candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:
+def compute_candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:
     """Return the digest that an entry stores instead of a candidate's name, statement and pledges."""
-    return _digest(str(one.uuid), one.name, one.note, one.speech, [(row.text, str(row.due_on)) for row in pledges])
+    return _hash_canonical_json(
+        str(one.uuid), one.name, one.note, one.speech, [(row.text, str(row.due_on)) for row in pledges]
+    )
 
 
-def custody_digest(one: Custody) -> str:
+def compute_custody_digest(one: Custody) -> str:
     """Return the digest of a ballot box handover, leaving out the custodians' names so they can be erased."""
-    return _digest(one.box.order, one.seal, int(one.at.timestamp()))
+    return _hash_canonical_json(one.box.order, one.seal, int(one.at.timestamp()))
 
 
-def table_digest(table: Table) -> str:
+def compute_table_digest(table: Table) -> str:
     """Return the salted digest that an entry stores instead of a counting table's ballots."""
     rows = table.sheets.order_by("number").values_list("number", "first", "second", "agreed", "decided")
-    return _digest(str(table.salt), list(rows))
+    return _hash_canonical_json(str(table.salt), list(rows))

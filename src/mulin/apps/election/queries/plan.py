@@ -9,10 +9,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules import ballots, reasons, voting, wording
 from mulin.apps.election.rules.preparing import NOTICES, WRITTEN_ELSEWHERE
-from mulin.apps.election.rules.state import State
+from mulin.apps.election.rules.state import ElectionState
 from mulin.core.places.normal import build_name_key
 
 STEPS = {
@@ -28,7 +28,7 @@ COMMITTEE_DAYS, EARLIER, CANDIDATES_DAYS, VOTING_DAYS = 15, 10, 5, 3  # customs:
 
 
 @dataclass(frozen=True)
-class Plan:
+class ElectionPlan:
     """An election's next step, the obstacles to it, and all steps as the progress bar shows them."""
 
     step: str
@@ -36,9 +36,9 @@ class Plan:
     steps: list[tuple[str, str, str]]
 
 
-def namesakes(file: File) -> list[str]:
+def describe_ambiguous_names(file: ElectionFile) -> list[str]:
     """Return a warning for each name that two candidates on the next ballot share without distinguishing notes."""
-    rows = [file.candidates[key] for key in {key for _post, key in ballots.next_ballot(file.state).lines}]
+    rows = [file.candidates[key] for key in {key for _post, key in ballots.build_next_ballot(file.state).lines}]
     return sorted(
         {
             _("有两位都叫%(name)s，请给每一位写上不同的区别。") % {"name": one.name}
@@ -49,49 +49,55 @@ def namesakes(file: File) -> list[str]:
     )
 
 
-def against_names(file: File) -> list[str]:
+def list_ballot_name_obstacles(file: ElectionFile) -> list[str]:
     """Return the reasons why the names on the next ballot cannot be printed yet.
 
     A write-in who stands again must first pass the eligibility check, because only a checked write-in is
     barred from the count.
     """
-    keys = dict.fromkeys(key for _post, key in ballots.next_ballot(file.state).lines)
+    keys = dict.fromkeys(key for _post, key in ballots.build_next_ballot(file.state).lines)
     said = _("%(name)s 是选票上另选的，要参加下一次投票：请先在“候选人”里点名字，记下审查或者退出。")
     return [
-        *namesakes(file),
+        *describe_ambiguous_names(file),
         *(said % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
     ]
 
 
-def _next(file: File) -> tuple[str, list[str]]:
+def _compute_next_step(file: ElectionFile) -> tuple[str, list[str]]:
     state = file.state
     if vote := state.running:
         if vote.phase == "voting":
-            return "boxes", list(ballots.against_list(state, file.headcount[0]))
-        wrong = voting.against_result(vote)
+            return "boxes", list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
+        wrong = voting.describe_result_obstacle(vote)
         return ("count", [wrong] if vote.tables else []) if wrong else ("result", [])
     if state.over or not state.open_seats:
         return "" if state.over else "offices", []
-    if against := list(ballots.against_list(state, file.headcount[0])):
+    if against := list(ballots.list_voter_list_obstacles(state, file.headcount[0])):
         return "list", against
-    against = [*ballots.against_candidates(state), *against_names(file)]
+    against = [*ballots.list_candidate_obstacles(state), *list_ballot_name_obstacles(file)]
     return "candidates" if against else "ballots", against
 
 
-def plan(file: File) -> Plan:
+def build_election_plan(file: ElectionFile) -> ElectionPlan:
     """Return an election's next step with its obstacles and the progress bar."""
-    step, against = _next(file)
+    step, against = _compute_next_step(file)
     at = [*STEPS, ""].index(step)
     marks = ["done" if place < at else "now" if place == at else "todo" for place in range(len(STEPS))]
     titles: dict[str, object] = dict(STEPS)
     if file.state.recommending:
-        titles |= {"ballots": _("印推荐票"), "boxes": reasons.name_round(file.state), "result": _("推荐结果")}
+        titles |= {
+            "ballots": _("印推荐票"),
+            "boxes": reasons.get_recommendation_round_title(file.state),
+            "result": _("推荐结果"),
+        }
         titles["offices"] = _("正式选举")
-    return Plan(step, against, [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)])
+    return ElectionPlan(
+        step, against, [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
+    )
 
 
 @dataclass(frozen=True)
-class Date:
+class ElectionCalendarRow:
     """A date in an election's calendar; `notice` must be posted by then, and `hung` is when it was."""
 
     day: date
@@ -106,7 +112,7 @@ class Date:
         return bool(self.notice) and self.notice not in WRITTEN_ELSEWHERE
 
 
-def dates(state: State) -> list[Date]:
+def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     """Return an election's deadlines and notice dates, in order."""
     rules, day = state.rules, state.day
     listed = day - timedelta(days=rules.list_days or VOTING_DAYS)
@@ -125,33 +131,39 @@ def dates(state: State) -> list[Date]:
         "voting": day - timedelta(days=VOTING_DAYS),
     }
     found = [
-        Date(by, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale)
+        ElectionCalendarRow(by, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale)
         for kind, by in notices.items()
         if by
     ]
     if rules.objection_days:
-        found.append(Date(last, _("对名单申诉的最后一天")))
+        found.append(ElectionCalendarRow(last, _("对名单申诉的最后一天")))
     if rules.proxies:
-        found.append(Date(day - timedelta(days=rules.proxy_days), _("办委托的最后一天")))
-    found.append(Date(day, _("投票，当场计票")))
+        found.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("办委托的最后一天")))
+    found.append(ElectionCalendarRow(day, _("投票，当场计票")))
     found.append(
-        Date(day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale)
+        ElectionCalendarRow(
+            day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale
+        )
     )
     if rules.handover_days:
-        found.append(Date(day + timedelta(days=rules.handover_days), _("移交工作的最后一天"), hung=state.handed_on))
+        found.append(
+            ElectionCalendarRow(
+                day + timedelta(days=rules.handover_days), _("移交工作的最后一天"), hung=state.handed_on
+            )
+        )
     return sorted(found, key=lambda one: one.day)
 
 
-def unhung(state: State, today: date) -> list[str]:
+def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
     """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
     if state.over or state.decided or (state.running and state.running.boxes):
         return []
-    waiting = (one for one in dates(state) if one.notice in {"day", "candidates", "voting"})
+    waiting = (one for one in list_election_dates(state) if one.notice in {"day", "candidates", "voting"})
     return [one.title for one in waiting if one.stale or (one.day <= today and not one.hung)]
 
 
 @dataclass(frozen=True)
-class Standing:
+class CandidateRow:
     """A candidate as pages show one; `won` is the office won, if any."""
 
     row: Candidate
@@ -171,40 +183,42 @@ class Standing:
         return str(Candidate.Proposer(self.row.proposer).label)
 
 
-def standing(file: File) -> list[Standing]:
+def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     """Return the candidates for display, ordered by highest post and then by stroke order.
 
     A write-in is included only if elected or standing again, or if the election has a recommendation round.
     """
     state, found = file.state, []
-    won = {key: wording.office(state.rules, post) for post, keys in state.seated.items() for key in keys}
+    won = {key: wording.get_post_title(state.rules, post) for post, keys in state.seated.items() for key in keys}
     ballot_lines = [line for vote in state.votes for line in vote.ballot.lines]
-    later = {key for _post, key in (*ballot_lines, *ballots.next_ballot(state).lines)}
+    later = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
     for key in sorted(
         file.sort_by_stroke_order(state.runners),
         key=lambda key: min(map(wording.POSTS.index, state.runners[key].posts)),
     ):
         one, row = state.runners[key], file.candidates[key]
         if not one.written or key in won or key in later or state.rules.recommends:
-            posts = _("、").join(wording.office(state.rules, post) for post in one.posts)
+            posts = _("、").join(wording.get_post_title(state.rules, post) for post in one.posts)
             pledges = file.pledges.get(row.pk, [])
             found.append(
-                Standing(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
+                CandidateRow(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
             )
     return found
 
 
-def elected(file: File) -> list[tuple[str, str]]:
+def list_elected_by_post(file: ElectionFile) -> list[tuple[str, str]]:
     """Return each filled post with the names of those elected to it."""
     seated, rules = file.state.seated, file.state.rules
     return [
-        (wording.office(rules, post), _("、").join(map(file.get_candidate_name, keys)))
+        (wording.get_post_title(rules, post), _("、").join(map(file.get_candidate_name, keys)))
         for post, keys in seated.items()
         if keys
     ]
 
 
-def seats(state: State) -> str:
+def describe_election_seats(state: ElectionState) -> str:
     """Describe the posts and their numbers of seats in one line."""
     said = _("%(post)s %(n)s 名")
-    return _("、").join(said % {"post": wording.office(state.rules, post), "n": n} for post, n in state.seats.items())
+    return _("、").join(
+        said % {"post": wording.get_post_title(state.rules, post), "n": n} for post, n in state.seats.items()
+    )

@@ -11,7 +11,7 @@ from mulin.apps.election.models import Candidate, Election, Pledge
 
 
 @dataclass(frozen=True)
-class Holder:
+class ElectedOfficer:
     """An elected office holder; `election` is the election's register number."""
 
     name: str
@@ -21,23 +21,23 @@ class Holder:
     pledges: list[Pledge] = field(default_factory=list)
 
 
-def holders(path: str, today: date) -> list[Holder]:
+def list_elected_officers(path: str, today: date) -> list[ElectedOfficer]:
     """Return a community's elected office holders with their pledges, in order of office, in one query."""
     rows = Candidate.objects.filter(
         election__place__path=path, office__starts_on__lte=today, office__ends_on__gte=today
     )
     holder = ("office", "office__holder_name", "office__title", "office__ends_on", "election__thread__number")
-    found: dict[int, Holder] = {}
+    found: dict[int, ElectedOfficer] = {}
     for row in rows.order_by("office", "pledges").values_list(
         *holder, "pledges__text", "pledges__due_on", "pledges__number"
     ):
-        one = found.setdefault(row[0], Holder(*row[1:5]))
+        one = found.setdefault(row[0], ElectedOfficer(*row[1:5]))
         if row[5]:
             one.pledges.append(Pledge(text=row[5], due_on=row[6], number=row[7]))
     return list(found.values())
 
 
-def days(first: datetime, last: datetime, within: str) -> QuerySet[Election]:
+def list_elections_between(first: datetime, last: datetime, within: str) -> QuerySet[Election]:
     """Return a period's elections that have no meeting; the others appear in the calendar as meetings."""
     rows = Election.objects.filter(
         meeting=None, starts_at__gte=first, starts_at__lt=last, place__path__startswith=within

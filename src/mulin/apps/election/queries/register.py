@@ -7,7 +7,7 @@ from collections import Counter
 from django.db.models import Count, Q, QuerySet
 
 from mulin.apps.election.models import Box, Voter
-from mulin.apps.election.queries.file import File
+from mulin.apps.election.queries.file import ElectionFile
 from mulin.apps.election.rules.usual import ADULT
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -20,7 +20,7 @@ from mulin.core.places.queries import list_path_prefixes
 MOST_AT_ONCE = 500
 
 
-def parts(file: File) -> list[tuple[Place, str]]:
+def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
     """Return the community's compounds, hamlets and buildings, each with an unambiguous name."""
     home = file.row.place
     rows = Place.objects.filter(path__startswith=home.path).exclude(kind=Kind.DOOR).exclude(pk=home.pk)
@@ -30,7 +30,7 @@ def parts(file: File) -> list[tuple[Place, str]]:
     ]
 
 
-def _unregistered(file: File, place: Place, viewer: Viewer) -> QuerySet[Person]:
+def _filter_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> QuerySet[Person]:
     day = file.state.day
     rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
     rows = rows.exclude(build_under_age_filter(ADULT, day)).exclude(
@@ -39,24 +39,28 @@ def _unregistered(file: File, place: Place, viewer: Viewer) -> QuerySet[Person]:
     return gate.filter_visible(rows, viewer, "list")
 
 
-def unregistered(file: File, place: Place, viewer: Viewer) -> list[Person]:
+def list_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> list[Person]:
     """Return a place's residents who may be adults on election day and are not on the voter register."""
-    return list(_unregistered(file, place, viewer).select_related("place").order_by("place_path", "pk")[:MOST_AT_ONCE])
+    return list(
+        _filter_unregistered_residents(file, place, viewer)
+        .select_related("place")
+        .order_by("place_path", "pk")[:MOST_AT_ONCE]
+    )
 
 
-def count_unregistered(file: File, viewer: Viewer) -> Counter[str]:
+def count_unregistered(file: ElectionFile, viewer: Viewer) -> Counter[str]:
     """Count the unregistered residents of every place in the community, by path."""
-    homes = _unregistered(file, file.row.place, viewer).values_list("place_path", flat=True)
+    homes = _filter_unregistered_residents(file, file.row.place, viewer).values_list("place_path", flat=True)
     return Counter(path for home in homes for path in list_path_prefixes(home))
 
 
-def voters(file: File, viewer: Viewer, words: str = "") -> QuerySet[Voter]:
+def list_visible_voters(file: ElectionFile, viewer: Viewer, words: str = "") -> QuerySet[Voter]:
     """Return the voters that the viewer may see, in order of registration, optionally filtered by name."""
     rows = file.row.voters.filter(name__contains=words) if words else file.row.voters.all()
     return gate.filter_visible(rows, viewer, "list").order_by("pk")
 
 
-def by_door(file: File) -> list[Voter]:
+def list_voters_by_door(file: ElectionFile) -> list[Voter]:
     """Return the whole voter register in door order, for printouts."""
     rows = file.row.voters.select_related("person__place__parent", "holder")
     return sorted(
@@ -64,10 +68,10 @@ def by_door(file: File) -> list[Voter]:
     )
 
 
-class Stations:
+class StationAssigner:
     """A lookup of each voter's ballot box: the mobile box, else the nearest place's station, else the first."""
 
-    def __init__(self, file: File) -> None:
+    def __init__(self, file: ElectionFile) -> None:
         self.boxes = [file.boxes[order] for order in file.state.boxes]
         served = Box.objects.filter(pk__in=[one.pk for one in self.boxes], places__isnull=False)
         # In reverse order a place precedes its ancestors, so the first match is the most specific.

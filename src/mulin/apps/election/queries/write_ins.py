@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from django.db.models import Q
 
-from mulin.apps.election.queries.file import UNKNOWN, File
+from mulin.apps.election.queries.file import WRITE_IN_PREFIX, ElectionFile
 from mulin.core.people.models import Person
 from mulin.core.places.normal import build_name_key
 from mulin.engines import tally
@@ -15,7 +15,7 @@ from mulin.engines.text.initials import sound_alike
 
 
 @dataclass(frozen=True)
-class Join:
+class SpellingMerge:
     """A suggestion to count the votes written as `name` for the candidate or spelling with the key `target`."""
 
     name: str
@@ -23,7 +23,7 @@ class Join:
     target: str
 
 
-def find_bearer(file: File, name: str) -> Person | None:
+def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
     """Return the only voter with this name or, if no voter has it, the community's only resident with it."""
     voters = file.row.voters.filter(Q(person__name_key=build_name_key(name)) | Q(name=name)).select_related("person")
     found = [one.person for one in voters[:2]]
@@ -33,18 +33,19 @@ def find_bearer(file: File, name: str) -> Person | None:
     return found[0] if len(found) == 1 else None
 
 
-def suggest_joins(file: File, sums: tally.Sums) -> list[Join]:
+def suggest_spelling_merges(file: ElectionFile, sums: tally.Sums) -> list[SpellingMerge]:
     """Return the write-in names that sound like another name in the vote, each paired with that name."""
     votes: Counter[str] = Counter()
     for line in sums.lines:
         votes[line.name] += line.yes
     names = {
-        key: file.get_candidate_name(key) if key.startswith(UNKNOWN) else file.candidates[key].name for key in votes
+        key: file.get_candidate_name(key) if key.startswith(WRITE_IN_PREFIX) else file.candidates[key].name
+        for key in votes
     }
     return [
-        Join(build_name_key(name), votes[key], other)
+        SpellingMerge(build_name_key(name), votes[key], other)
         for key, name in names.items()
-        if key.startswith(UNKNOWN) or not file.candidates[key].stands
+        if key.startswith(WRITE_IN_PREFIX) or not file.candidates[key].stands
         for other in names
         if build_name_key(name) != build_name_key(names[other])
         and sound_alike(build_name_key(name), build_name_key(names[other]))

@@ -8,12 +8,12 @@ from datetime import timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.state import State, Vote
+from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.language import format_short_date
 from mulin.engines import tally
 
 
-def _standing(state: State, post: str, since: int = 0) -> list[str]:
+def _list_standing_candidates(state: ElectionState, post: str, since: int = 0) -> list[str]:
     return [
         key
         for key, one in state.runners.items()
@@ -21,7 +21,7 @@ def _standing(state: State, post: str, since: int = 0) -> list[str]:
     ]
 
 
-def _again(state: State, last: Vote, post: str, seats: int) -> list[str]:
+def _select_runoff_candidates(state: ElectionState, last: Vote, post: str, seats: int) -> list[str]:
     """Return a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
 
     If these are too few, the next best fill up: first those who stood for this post, then those who lost
@@ -45,20 +45,26 @@ def _again(state: State, last: Vote, post: str, seats: int) -> list[str]:
     for rank in sorted(set(ranks.values()), reverse=True):
         if len(names) <= seats:
             names += [key for key in rest if ranks[key] == rank]
-    return [*names, *(key for key in _standing(state, post, len(state.decided)) if key not in names)]
+    return [*names, *(key for key in _list_standing_candidates(state, post, len(state.decided)) if key not in names)]
 
 
-def next_ballot(state: State) -> tally.Ballot:
+def build_next_ballot(state: ElectionState) -> tally.Ballot:
     """Build the ballot that would be printed now, with its names in no particular order."""
     decided, posts = state.decided, []
     for post, held in state.seated.items():
         seats = state.seats[post] - len(held)
-        names = _standing(state, post) if not decided else _again(state, decided[-1], post, seats) if seats else []
+        names = (
+            _list_standing_candidates(state, post)
+            if not decided
+            else _select_runoff_candidates(state, decided[-1], post, seats)
+            if seats
+            else []
+        )
         posts.append(tally.Post(post, seats, tuple(names), held))
     return tally.Ballot(tuple(posts), vote=len(decided) + 1)
 
 
-def too_few(state: State, ballot: tally.Ballot) -> Iterator[str]:
+def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> Iterator[str]:
     """Yield the reasons why a ballot's remaining candidates are too few."""
     if (state.recommending and state.blank_lines) or (state.rules.nomination == "self" and ballot.vote == 1):
         return
@@ -72,12 +78,12 @@ def too_few(state: State, ballot: tally.Ballot) -> Iterator[str]:
         least, have = post.seats + (rules.margin == "each"), len(standing.intersection(post.names))
         if post.seats and have < least:
             said = _("%(post)s的候选人至少要 %(least)s 位，现在有 %(have)s 位。")
-            yield said % {"post": wording.office(rules, post.key), "least": least, "have": have}
+            yield said % {"post": wording.get_post_title(rules, post.key), "least": least, "have": have}
     if ballot.vote == 1 and rules.woman == "reserved" and not standing & state.women:
         yield _("成员里应当有妇女，候选人里还没有。")
 
 
-def against_candidates(state: State) -> Iterator[str]:
+def list_candidate_obstacles(state: ElectionState) -> Iterator[str]:
     """Yield the problems with the candidates that prevent printing the ballots."""
     if lapsed := sum(one.lapsed and not one.withdrawn for one in state.runners.values()):
         said = _("有 %(n)s 位候选人要换人重新审查：原来审查的人，本人或者家里人也成了候选人。请点名字记下。")
@@ -87,7 +93,7 @@ def against_candidates(state: State) -> Iterator[str]:
     if waiting and not state.rules.recommends:
         yield _("还有 %(n)s 位候选人没有审查资格。") % {"n": waiting}
         return
-    lacking = list(too_few(state, next_ballot(state)))
+    lacking = list(describe_candidate_shortages(state, build_next_ballot(state)))
     if lacking and waiting and any(vote.recommending and vote.piles for vote in state.votes):
         yield (
             _("推荐的人还不是正式候选人。上级党委确定以后，请点名字记下。")
@@ -97,17 +103,17 @@ def against_candidates(state: State) -> Iterator[str]:
     yield from lacking
 
 
-def against_list(state: State, listed: int) -> Iterator[str]:
+def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str]:
     """Yield the problems with the voter list that prevent a vote; `listed` is its current length."""
     rules, hung = state.rules, state.find_first_posting_date("list")
     if not listed:
         yield _("会议的名单上还没有居民代表。") if rules.by_meeting else _("还没有登记选民。")
     elif hung is None:
         if rules.list_days:
-            yield _("名单还没有公布。") + wording.cited(rules, "list_days")
+            yield _("名单还没有公布。") + wording.format_rule_citation(rules, "list_days")
     elif (first := hung + timedelta(days=rules.list_days)) > state.day:
         said = _("名单公布得晚了，最早 %(day)s 可以选，请改日子。") % {"day": format_short_date(first)}
-        yield said + wording.cited(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
+        yield said + wording.format_rule_citation(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
     elif "list" in state.stale or listed != state.listed:
         yield _("名单公布以后改过，请重新贴出来。")
     if waiting := sum(one.upheld is None for one in state.list_objections.values()):

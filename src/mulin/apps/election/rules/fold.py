@@ -9,55 +9,57 @@ from functools import reduce
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.rules import contesting, preparing, voting
-from mulin.apps.election.rules.state import Fact, State
+from mulin.apps.election.rules.state import ElectionState, Fact
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
-OVER = _("这次选举已经结束了。")
-STEPS: dict[str, Callable[[State, Fact, datetime], State]] = {
-    "election_moved": preparing.moved,
-    "election_cancelled": preparing.cancelled,
-    "notice_hung": preparing.hung,
-    "voters_changed": preparing.voters_changed,
-    "proxy_changed": preparing.proxy_changed,
-    "list_objected": preparing.objected,
-    "list_ruled": preparing.ruled,
-    "candidate_nominated": preparing.nominated,
-    "candidate_described": preparing.described,
-    "candidate_checked": preparing.checked,
-    "candidate_check_lapsed": preparing.check_lapsed,
-    "candidate_withdrew": preparing.withdrew,
-    "box_added": preparing.box_added,
-    "box_removed": preparing.box_removed,
-    "ballots_printed": voting.printed,
-    "box_handed": voting.box_handed,
-    "box_opened": voting.box_opened,
-    "count_begun": voting.count_begun,
-    "ballots_voided": voting.voided,
-    "table_seated": voting.table_seated,
-    "seat_relieved": voting.seat_relieved,
-    "ballot_decided": voting.decided,
-    "table_closed": voting.table_closed,
-    "table_reopened": voting.table_reopened,
-    "result_announced": voting.announced,
-    "offices_begun": preparing.offices_begun,
-    "work_handed_over": preparing.handed_over,
-    "result_objected": contesting.objected,
-    "result_ruled": contesting.ruled,
-    "recount_ordered": contesting.recount_ordered,
-    "election_annulled": contesting.annulled,
+ELECTION_OVER_MESSAGE = _("这次选举已经结束了。")
+STEPS: dict[str, Callable[[ElectionState, Fact, datetime], ElectionState]] = {
+    "election_moved": preparing.apply_election_rescheduled,
+    "election_cancelled": preparing.apply_election_cancelled,
+    "notice_hung": preparing.apply_election_notice_posted,
+    "voters_changed": preparing.apply_voters_changed,
+    "proxy_changed": preparing.apply_proxy_changed,
+    "list_objected": preparing.apply_list_objected,
+    "list_ruled": preparing.apply_list_ruled,
+    "candidate_nominated": preparing.apply_candidate_nominated,
+    "candidate_described": preparing.apply_candidate_profile_changed,
+    "candidate_checked": preparing.apply_candidate_checked,
+    "candidate_check_lapsed": preparing.apply_candidate_check_lapsed,
+    "candidate_withdrew": preparing.apply_candidate_withdrawn,
+    "box_added": preparing.apply_box_added,
+    "box_removed": preparing.apply_box_removed,
+    "ballots_printed": voting.apply_ballots_printed,
+    "box_handed": voting.apply_box_custody_changed,
+    "box_opened": voting.apply_box_opened,
+    "count_begun": voting.apply_count_begun,
+    "ballots_voided": voting.apply_vote_voided,
+    "table_seated": voting.apply_table_seated,
+    "seat_relieved": voting.apply_table_member_replaced,
+    "ballot_decided": voting.apply_ballot_ruled,
+    "table_closed": voting.apply_table_closed,
+    "table_reopened": voting.apply_table_reopened,
+    "result_announced": voting.apply_result_announced,
+    "offices_begun": preparing.apply_offices_begun,
+    "work_handed_over": preparing.apply_work_handed_over,
+    "result_objected": contesting.apply_result_objected,
+    "result_ruled": contesting.apply_result_ruled,
+    "recount_ordered": contesting.apply_recount_ordered,
+    "election_annulled": contesting.apply_election_annulled,
 }
-AFTERWARDS = frozenset({"work_handed_over", "result_objected", "result_ruled", "recount_ordered", "election_annulled"})
+POST_ELECTION_EVENT_TYPES = frozenset(
+    {"work_handed_over", "result_objected", "result_ruled", "recount_ordered", "election_annulled"}
+)
 
 
-def step(state: State, line: EntryData) -> State:
+def apply_election_entry(state: ElectionState, line: EntryData) -> ElectionState:
     """Return an election's state after one more entry, raising `Refusal` if the rules forbid the entry."""
     if line.verb not in STEPS:  # a text or a photo was removed
         return state
-    require(not state.over or line.verb in AFTERWARDS, OVER)
+    require(not state.over or line.verb in POST_ELECTION_EVENT_TYPES, ELECTION_OVER_MESSAGE)
     return STEPS[line.verb](state, line.payload, line.at)
 
 
-def fold(lines: Sequence[EntryData]) -> State:
+def compute_election_state(lines: Sequence[EntryData]) -> ElectionState:
     """Compute an election's state from all its entries."""
-    return reduce(step, lines[1:], preparing.opened(lines[0].payload))
+    return reduce(apply_election_entry, lines[1:], preparing.build_initial_election_state(lines[0].payload))

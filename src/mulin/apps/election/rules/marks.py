@@ -24,20 +24,20 @@ _BETWEEN = re.compile(r"[、，,;；/\n]+")
 _SHORT_NAMES = re.compile(r"[\u3400-\U0003ffff]{2,4}(?: [\u3400-\U0003ffff]{2,4})+")
 
 
-def names(typed: str) -> list[str]:
+def split_typed_names(typed: str) -> list[str]:
     """Split several names typed into one field.
 
-    >>> names("王 五、李四 张小三，Li Ming")
+    >>> split_typed_names("王 五、李四 张小三，Li Ming")
     ['王五', '李四', '张小三', 'Li Ming']
     """
     parts = [clean_typed_name(part) for part in _BETWEEN.split(typed)]
     return [name for part in parts if part for name in (part.split() if _SHORT_NAMES.fullmatch(part) else [part])]
 
 
-def write(reading: tally.Reading) -> str:
+def serialize_ballot_reading(reading: tally.Reading) -> str:
     r"""Return the stored text form of a ballot's reading.
 
-    >>> write(tally.Reading("ox-", (("member", "王五"),))), write(tally.Reading("ox-", void=True))
+    >>> serialize_ballot_reading(tally.Reading("ox-", (("member", "王五"),))), serialize_ballot_reading(tally.Reading("ox-", void=True))
     ('ox-\nmember 王五', 'void')
     """
     if reading.void:
@@ -45,7 +45,7 @@ def write(reading: tally.Reading) -> str:
     return "\n".join([reading.marks, *(f"{post} {name}" for post, name in sorted(set(reading.written)))]) or EMPTY
 
 
-def read(text: str, key_of: Callable[[str], str] = str) -> tally.Reading:
+def parse_ballot_reading(text: str, key_of: Callable[[str], str] = str) -> tally.Reading:
     """Parse a ballot's stored text; `key_of` maps a write-in name to a candidate key."""
     if text == VOID:
         return tally.Reading(void=True)

@@ -16,7 +16,7 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import require
 from mulin.engines import tally
 
-SHEET = 0  # its number; single ballots count from 1
+TOTALS_SHEET_NUMBER = 0  # its number; single ballots count from 1
 
 
 @dataclass(frozen=True)
@@ -40,12 +40,12 @@ class PaperSums:
         return json.dumps(asdict(self), ensure_ascii=False, sort_keys=True)
 
 
-def read(text: str) -> PaperSums:
+def parse_paper_totals(text: str) -> PaperSums:
     """Parse a counting table's stored paper totals."""
     return PaperSums(**json.loads(text))
 
 
-def list_figures(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, str], int]:
+def flatten_paper_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, str], int]:
     """Return every non-zero figure keyed by kind, post and name, so that two typists' copies can be compared."""
     found = {("papers", "", ""): sums.papers, ("void", "", ""): sums.void}
     found |= {("spoiled", post, ""): n for post, n in sums.spoiled.items()}
@@ -57,7 +57,7 @@ def list_figures(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, 
     return {what: n for what, n in found.items() if n}
 
 
-def add_up(
+def convert_paper_totals(
     ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str], name_of: Callable[[str], str]
 ) -> tally.Sums:
     """Convert paper totals to `tally.Sums`, refusing figures that no set of ballots could produce."""

@@ -9,13 +9,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.election.rules import ballots, wording
-from mulin.apps.election.rules.state import Fact, Notice, Objection, Runner, State
-from mulin.apps.election.rules.usual import from_facts
+from mulin.apps.election.rules.state import CandidateState, ElectionState, Fact, Notice, Objection
+from mulin.apps.election.rules.usual import parse_election_rules
 from mulin.core.language import format_short_date
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
-MOST_CANDIDATES, MOST_BOXES = 30, 40
+MAX_CANDIDATES, MAX_BOXES = 30, 40
 NOTICES = {
     "committee": gettext_lazy("选举委员会名单"),
     "audit": gettext_lazy("离任审计结果"),
@@ -29,36 +29,40 @@ NOTICES = {
     "result": gettext_lazy("选举结果公告"),
 }
 WRITTEN_ELSEWHERE = frozenset({"committee", "audit", "meeting"})  # Mulin records them, and does not print them
-NAMING = frozenset({"list", "rulings", "proxies"})  # they name voters, so neither they nor their photos are on the web
+NOTICES_NAMING_VOTERS = frozenset(
+    {"list", "rulings", "proxies"}
+)  # they name voters, so neither they nor their photos are on the web
 PRINTED = gettext_lazy("选票已经印了，现在不能改。要改，请先把这次投票作废。")
 CLOSED = gettext_lazy("投票已经开始，名单和委托不能再改。")
 
 
-def _past(fact: Fact, at: datetime) -> date:
+def _parse_past_date(fact: Fact, at: datetime) -> date:
     day = date.fromisoformat(fact["on"])
     if not to_local_date(at) - timedelta(days=366) <= day <= to_local_date(at):
         raise Refusal(_("日期要是今天，或者一年以内已经过去的一天。"))
     return day
 
 
-def opened(fact: Fact) -> State:
+def build_initial_election_state(fact: Fact) -> ElectionState:
     """Build an election's state from its first entry, which holds the rules."""
-    rules = from_facts(fact["rules"])
+    rules = parse_election_rules(fact["rules"])
     seats = {post: fact["seats"][post] for post in wording.POSTS if fact["seats"].get(post)}
     if not rules.least_seats <= sum(seats.values()) <= rules.most_seats:
-        raise Refusal(_("一共写了 %(n)s 个名额。") % {"n": sum(seats.values())} + wording.cited(rules, "seats"))
+        raise Refusal(
+            _("一共写了 %(n)s 个名额。") % {"n": sum(seats.values())} + wording.format_rule_citation(rules, "seats")
+        )
     starts_at = datetime.fromisoformat(fact["starts_at"])
-    return State(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
+    return ElectionState(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
 
 
-def moved(state: State, fact: Fact, _at: datetime) -> State:
+def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
     require(not (state.running and state.running.boxes), _("票箱已经开了，不能改日子。"))
     stale = state.stale | ({"day", "voting"} & {one.kind for one in state.notices})
     return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
 
 
-def cancelled(state: State, fact: Fact, _at: datetime) -> State:
+def apply_election_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel an election, unless somebody is elected, a vote is running or an objection to a result is open."""
     require(not any(state.seated.values()), _("已经有人当选，不能取消。"))
     require(not state.running, _("选票已经印了，请先把这次投票作废。"))
@@ -66,9 +70,9 @@ def cancelled(state: State, fact: Fact, _at: datetime) -> State:
     return replace(state, cancelled=fact["reason"])
 
 
-def hung(state: State, fact: Fact, at: datetime) -> State:
+def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add a posted notice to an election's state."""
-    notice = Notice(fact["kind"], _past(fact, at), fact["where"], fact["photo"])
+    notice = Notice(fact["kind"], _parse_past_date(fact, at), fact["where"], fact["photo"])
     if notice.kind == "list":
         require(fact["listed"], _("名单上还没有人。"))
     if notice.kind == "result":
@@ -82,22 +86,22 @@ def hung(state: State, fact: Fact, at: datetime) -> State:
     )
 
 
-def need_open_register(state: State, at: datetime) -> None:
+def require_open_register(state: ElectionState, at: datetime) -> None:
     """Refuse changes to the voter register from the start of election day until the running vote ends."""
     require(not (state.running and to_local_date(at) >= state.day), CLOSED)
 
 
-def voters_changed(state: State, fact: Fact, at: datetime) -> State:
+def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the length of the posted voter list and mark that notice as outdated."""
-    need_open_register(state, at)
+    require_open_register(state, at)
     return replace(state, listed=state.listed + fact["by"], stale=state.stale | {"list"})
 
 
-def proxy_changed(state: State, fact: Fact, at: datetime) -> State:
+def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the number of proxies, refusing one that was given after the deadline."""
-    need_open_register(state, at)
-    if fact["by"] > 0 and _past(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
-        raise Refusal(_("委托办得太晚了。") + wording.cited(state.rules, "proxy_days"))
+    require_open_register(state, at)
+    if fact["by"] > 0 and _parse_past_date(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
+        raise Refusal(_("委托办得太晚了。") + wording.format_rule_citation(state.rules, "proxy_days"))
     proxies = state.proxies + fact["by"]
     stale = (
         state.stale | {"proxies"} if proxies or state.find_first_posting_date("proxies") else state.stale - {"proxies"}
@@ -105,19 +109,19 @@ def proxy_changed(state: State, fact: Fact, at: datetime) -> State:
     return replace(state, proxies=proxies, stale=stale)
 
 
-def objected(state: State, fact: Fact, at: datetime) -> State:
+def apply_list_objected(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to the voter list, refusing one made outside the objection period."""
-    day, hung_on, last = _past(fact, at), state.find_first_posting_date("list"), state.objections_until
+    day, hung_on, last = _parse_past_date(fact, at), state.find_first_posting_date("list"), state.objections_until
     if hung_on is None or last is None or day < hung_on:
         raise Refusal(_("名单公布以后才能申诉。"))
     if day > last:
         said = _("申诉到 %(day)s 为止。") % {"day": format_short_date(last)}
-        raise Refusal(said + wording.cited(state.rules, "objection_days"))
-    need_open_register(state, at)
+        raise Refusal(said + wording.format_rule_citation(state.rules, "objection_days"))
+    require_open_register(state, at)
     return replace(state, objections=(*state.objections, Objection(day)))
 
 
-def ruled(state: State, fact: Fact, _at: datetime) -> State:
+def apply_list_ruled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
     one = objections[fact["order"] - 1]
@@ -126,7 +130,7 @@ def ruled(state: State, fact: Fact, _at: datetime) -> State:
     return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
 
 
-def _with(state: State, key: str, runner: Runner) -> State:
+def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -> ElectionState:
     stale = (
         state.stale | {"candidates"}
         if state.find_first_posting_date("candidates") and not state.decided
@@ -135,22 +139,22 @@ def _with(state: State, key: str, runner: Runner) -> State:
     return replace(state, runners={**state.runners, key: runner}, stale=stale)
 
 
-def nominated(state: State, fact: Fact, _at: datetime) -> State:
+def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
     require(not state.running, PRINTED)
-    require(sum(not one.written for one in state.runners.values()) < MOST_CANDIDATES, _("候选人太多了。"))
+    require(sum(not one.written for one in state.runners.values()) < MAX_CANDIDATES, _("候选人太多了。"))
     unfilled = {post for post, held in state.seated.items() if len(held) < state.seats[post]}
     require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选还有名额的职务。"))
     if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
         said = _("联名的只有 %(n)s 位。") % {"n": fact["proposers"]}
-        raise Refusal(said + wording.cited(state.rules, "proposers"))
-    runner = Runner(
+        raise Refusal(said + wording.format_rule_citation(state.rules, "proposers"))
+    runner = CandidateState(
         tuple(fact["posts"]), fact["digest"], fact["woman"], frozenset(fact["kin"]), since=len(state.decided)
     )
-    return _with(state, fact["key"], runner)
+    return _replace_candidate(state, fact["key"], runner)
 
 
-def described(state: State, fact: Fact, _at: datetime) -> State:
+def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
     one = state.runners[fact["key"]]
     require(not state.running, PRINTED)
@@ -158,16 +162,16 @@ def described(state: State, fact: Fact, _at: datetime) -> State:
     require(not voted_on or fact["note_only"], _("大家已经照这些话投过票，不能再改。"))
     runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
     one = replace(one, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
-    return _with(replace(state, runners=runners), fact["key"], one)
+    return _replace_candidate(replace(state, runners=runners), fact["key"], one)
 
 
-def count_recommendations(state: State, key: str) -> tuple[int, str]:
+def count_recommendations(state: ElectionState, key: str) -> tuple[int, str]:
     """Return a candidate's highest number of votes for one post in the recommendation round, and that post."""
     lines = [line for vote in state.counted if vote.recommending for line in vote.sums.lines if line.name == key]
     return max(((line.yes, line.post) for line in lines), default=(0, ""))
 
 
-def _need_her_turn(state: State, key: str) -> None:
+def _require_recommendation_order(state: ElectionState, key: str) -> None:
     """Refuse to confirm a nominee while one with more nomination votes is neither confirmed nor withdrawn."""
     votes, post = count_recommendations(state, key)
     for other, one in state.runners.items():
@@ -176,7 +180,7 @@ def _need_her_turn(state: State, key: str) -> None:
         require(not passed_over, _("还有得票更多的人没有审查。请按得票多少确定；不符合条件的，先取消资格。"))
 
 
-def checked(state: State, fact: Fact, _at: datetime) -> State:
+def apply_candidate_checked(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
     one = state.runners[fact["key"]]
     require(not state.running, PRINTED)
@@ -184,42 +188,42 @@ def checked(state: State, fact: Fact, _at: datetime) -> State:
     require(not state.recommending, first)
     require(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
     if state.rules.nomination == "vote" and not (state.decided or one.lapsed):
-        _need_her_turn(state, fact["key"])
+        _require_recommendation_order(state, fact["key"])
     kin = one.kin | frozenset(fact.get("kin", ()))
-    return _with(state, fact["key"], replace(one, checked=True, lapsed=False, kin=kin))
+    return _replace_candidate(state, fact["key"], replace(one, checked=True, lapsed=False, kin=kin))
 
 
-def check_lapsed(state: State, fact: Fact, _at: datetime) -> State:
+def apply_candidate_check_lapsed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
     require(not state.running, PRINTED)
-    return _with(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
+    return _replace_candidate(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
 
 
-def withdrew(state: State, fact: Fact, at: datetime) -> State:
+def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Withdraw a candidate, striking the name on a printed ballot and voiding the vote if too few remain.
 
     Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
     """
     one, vote = state.runners[fact["key"]], state.running
     require(not one.withdrawn, _("这一位已经退出了。"))
-    after = _with(state, fact["key"], replace(one, withdrawn=fact["reason"]))
+    after = _replace_candidate(state, fact["key"], replace(one, withdrawn=fact["reason"]))
     if vote is None:
         return after
     require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请等这次投票有了结果再记。"))
     vote = replace(vote, ballot=replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]}))
-    if not vote.boxes and any(ballots.too_few(after, vote.ballot)):
+    if not vote.boxes and any(ballots.describe_candidate_shortages(after, vote.ballot)):
         vote = replace(vote, phase="void", ended_at=at)
     return replace(after, votes=(*state.votes[:-1], vote))
 
 
-def box_added(state: State, fact: Fact, _at: datetime) -> State:
+def apply_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a polling station or a mobile box to an election's state."""
     require(not (state.running and state.running.boxes), _("票箱已经开了，不能再加。"))
-    require(len(state.boxes) < MOST_BOXES, _("票箱太多了。"))
+    require(len(state.boxes) < MAX_BOXES, _("票箱太多了。"))
     return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
 
 
-def box_removed(state: State, fact: Fact, _at: datetime) -> State:
+def apply_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
     vote = state.running
     require(fact["box"] in state.boxes, _("没有这个票箱。"))
@@ -227,7 +231,7 @@ def box_removed(state: State, fact: Fact, _at: datetime) -> State:
     return replace(state, boxes={key: one for key, one in state.boxes.items() if key != fact["box"]})
 
 
-def offices_begun(state: State, fact: Fact, at: datetime) -> State:
+def apply_offices_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record that the elected take office, once the result is posted and uncontested."""
     require(not state.running and any(state.seated.values()), _("还没有选举结果。"))
     require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
@@ -240,8 +244,8 @@ def offices_begun(state: State, fact: Fact, at: datetime) -> State:
     return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 
-def handed_over(state: State, fact: Fact, at: datetime) -> State:
+def apply_work_handed_over(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the date on which the outgoing body handed over its work."""
     require(state.begun_on and not state.handed_on, _("现在没有要移交的工作。"))
-    require(_past(fact, at) >= state.day, _("移交不会在选举日以前。"))
-    return replace(state, handed_on=_past(fact, at))
+    require(_parse_past_date(fact, at) >= state.day, _("移交不会在选举日以前。"))
+    return replace(state, handed_on=_parse_past_date(fact, at))

@@ -7,27 +7,27 @@ from collections.abc import Callable
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.state import Objection, SetAside, State, Vote
+from mulin.apps.election.rules.state import ElectionState, Objection, SetAside, Vote
 from mulin.core.language import format_short_date
 from mulin.engines.tally import Fault, Outcome, Reason
 
 
-def name_round(state: State) -> str:
+def get_recommendation_round_title(state: ElectionState) -> str:
     """Return the title of the recommendation or nomination round that precedes the election."""
     return _("民主推荐") if state.rules.party else _("投票提名")
 
 
-def title(state: State, vote: Vote) -> str:
+def format_vote_title(state: ElectionState, vote: Vote) -> str:
     """Return a vote's title; void votes keep their number, because their ballots bear it."""
     if vote.recounts:
-        return _("%(vote)s（重新计票）") % {"vote": title(state, state.votes[vote.recounts - 1])}
+        return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, state.votes[vote.recounts - 1])}
     if vote.recommending:
-        return name_round(state)
+        return get_recommendation_round_title(state)
     held = sum(not (one.recommending or one.recounts) for one in state.votes[: vote.number])
     return _("第 %(n)s 次投票") % {"n": held}
 
 
-def set_aside(state: State, why: SetAside) -> str:
+def describe_result_set_aside(state: ElectionState, why: SetAside) -> str:
     """Describe who set a result aside, when and why."""
     said = {
         "recount": _("%(day)s，%(body)s决定重新计票，下面的票数不再算数。原因：%(reason)s"),
@@ -36,12 +36,12 @@ def set_aside(state: State, why: SetAside) -> str:
     }[why.kind]
     return said % {
         "day": format_short_date(why.on),
-        "body": wording.name_body(state.rules, why.body),
+        "body": wording.get_deciding_body_name(state.rules, why.body),
         "reason": why.reason,
     }
 
 
-def ruling(state: State, one: Objection) -> str:
+def describe_objection_ruling(state: ElectionState, one: Objection) -> str:
     """Describe the outcome of an objection to a result, without the objector's name or text."""
     if one.upheld is None:
         return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(one.on)}
@@ -52,12 +52,12 @@ def ruling(state: State, one: Objection) -> str:
     )
     return said % {
         "day": format_short_date(one.on),
-        "body": wording.name_body(state.rules, one.body),
+        "body": wording.get_deciding_body_name(state.rules, one.body),
         "reason": one.reason,
     }
 
 
-def method(vote: Vote) -> str:
+def describe_counting_method(vote: Vote) -> str:
     """Describe whether a vote was counted ballot by ballot or tallied on paper."""
     if not vote.on_paper:
         return _("计票方式：两人逐张录入。")
@@ -67,7 +67,7 @@ def method(vote: Vote) -> str:
     return said % {"tables": _("、").join(map(str, sorted(vote.on_paper)))}
 
 
-def void(state: State, vote: Vote) -> str:
+def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     """Explain why a vote is void."""
     facts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.due)}
     if vote.reason:
@@ -79,11 +79,11 @@ def void(state: State, vote: Vote) -> str:
     if vote.faults:
         facts["voted"] = getattr(vote.turnout, state.rules.counting.turnout_of)
         said = _("%(due)s 位里至少要 %(least)s 位参加，只有 %(voted)s 位，这次投票无效。") % facts
-        return said + wording.cited(state.rules, "turnout")
+        return said + wording.format_rule_citation(state.rules, "turnout")
     return _("有人退出以后候选人不够了，这批选票作废。")
 
 
-def valid(state: State, vote: Vote) -> list[str]:
+def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
     """Explain by which rules a vote is valid, and how many votes a candidate needs."""
     rules = state.rules
     if vote.result is None and not rules.party:
@@ -92,7 +92,7 @@ def valid(state: State, vote: Vote) -> list[str]:
         return [_("推荐只是给上级党委确定候选人作参考，不产生当选人。")]
     facts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
     valid_by, won_by = (
-        wording.figure(rules, one) for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
+        wording.get_rule_figure(rules, one) for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
     )
     return [
         _("这次投票有效：%(due)s 位里至少要 %(least)s 位参加，也就是%(words)s（%(ground)s）。")
@@ -102,12 +102,12 @@ def valid(state: State, vote: Vote) -> list[str]:
     ]
 
 
-def outcome(state: State, one: Outcome, name_of: Callable[[str], str]) -> str:
+def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Callable[[str], str]) -> str:
     """Describe whether and why a candidate was elected or not."""
     if one.reason == Reason.RELATIVE:
         said = _("没当选：近亲属%(name)s排在前面") % {"name": name_of(one.because)}
     elif one.reason == Reason.HOLDS_POST:
-        said = _("已经当选%(post)s") % {"post": wording.office(state.rules, one.because)}
+        said = _("已经当选%(post)s") % {"post": wording.get_post_title(state.rules, one.because)}
     else:
         said = {
             Reason.ELECTED: _("当选"),
@@ -126,7 +126,7 @@ def outcome(state: State, one: Outcome, name_of: Callable[[str], str]) -> str:
     return said
 
 
-def honest() -> list[str]:
+def describe_count_guarantees() -> list[str]:
     """Return the sentences on what the ballot count proves and what it cannot prove."""
     return [
         _("每张票当众唱一遍。两个人各录一遍每张票，或者各录一遍纸上的合计，对上了才算。谁都可以照各桌的数重算。"),

@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 from functools import cached_property
 from typing import Any
 
-from mulin.apps.election.rules.usual import Rules
+from mulin.apps.election.rules.usual import ElectionRules
 from mulin.core.records.days import to_local_date
 from mulin.engines import tally
 
@@ -16,7 +16,7 @@ Fact = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
-class Runner:
+class CandidateState:
     """A candidate's state; `since` counts the votes decided before the nomination.
 
     `digest` covers the name, statement and pledges. `lapsed` means that the checker has since become a
@@ -48,7 +48,7 @@ class Notice:
 class Objection:
     """An objection to the voter list, or to the result of `vote`; `upheld` is None until the ruling.
 
-    `changes` is the value of `State.changes` when the objection arrived. `body` and `reason` belong to a
+    `changes` is the value of `ElectionState.changes` when the objection arrived. `body` and `reason` belong to a
     public ruling.
     """
 
@@ -71,7 +71,7 @@ class SetAside:
 
 
 @dataclass(frozen=True)
-class Papers:
+class BallotFigures:
     """The numbers of one box's ballots: issued, spoiled and exchanged, unused, and found in the box."""
 
     issued: int = 0
@@ -81,7 +81,7 @@ class Papers:
 
 
 @dataclass(frozen=True)
-class Closed:
+class ClosedTable:
     """A finished counting table, with its number of ballots and their digest."""
 
     papers: int
@@ -116,8 +116,8 @@ class Vote:
     present: int = 0
     seals: Mapping[int, str] = field(default_factory=dict)
     custody: tuple[str, ...] = ()
-    boxes: Mapping[int, Papers] = field(default_factory=dict)
-    tables: Mapping[int, Closed | None] = field(default_factory=dict)
+    boxes: Mapping[int, BallotFigures] = field(default_factory=dict)
+    tables: Mapping[int, ClosedTable | None] = field(default_factory=dict)
     decided: frozenset[tuple[int, int]] = frozenset()
     piles: tuple[Pile, ...] = ()
     known: int = 0
@@ -132,10 +132,12 @@ class Vote:
     joined: Mapping[str, str] = field(default_factory=dict)
 
     @cached_property
-    def papers(self) -> Papers:
+    def papers(self) -> BallotFigures:
         """Return the ballot figures of all boxes added together."""
         boxes = self.boxes.values()
-        return Papers(*(sum(getattr(one, name) for one in boxes) for name in ("issued", "spoiled", "left", "returned")))
+        return BallotFigures(
+            *(sum(getattr(one, name) for one in boxes) for name in ("issued", "spoiled", "left", "returned"))
+        )
 
     @property
     def turnout(self) -> tally.Turnout:
@@ -154,10 +156,10 @@ class Vote:
 
 
 @dataclass(frozen=True)
-class State:
+class ElectionState:
     """An election's state; `listed` is the length of the posted voter list, `stale` the outdated notices."""
 
-    rules: Rules
+    rules: ElectionRules
     starts_at: datetime
     room: str
     seats: Mapping[str, int]
@@ -166,7 +168,7 @@ class State:
     listed: int = 0
     proxies: int = 0
     objections: tuple[Objection, ...] = ()
-    runners: Mapping[str, Runner] = field(default_factory=dict)
+    runners: Mapping[str, CandidateState] = field(default_factory=dict)
     boxes: Mapping[int, bool] = field(default_factory=dict)  # whether it is mobile
     votes: tuple[Vote, ...] = ()
     begun_on: date | None = None

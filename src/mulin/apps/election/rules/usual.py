@@ -26,7 +26,7 @@ TITLES = {
 
 
 @dataclass(frozen=True)
-class Rules:
+class ElectionRules:
     """One dated version of an election's rules; a figure not in `sources` is a custom that a place may change.
 
     `base` says of whom the majority is counted: those who `voted`, or all `entitled`. `second` is the least
@@ -116,22 +116,23 @@ class Rules:
         return made | shares | {"starts_on": self.starts_on.isoformat(), "sources": dict(self.sources)}
 
 
-def from_facts(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> Rules:
+def parse_election_rules(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> ElectionRules:
     """Build election rules from their stored form; the rules table passes their `sources` separately."""
     made: dict[str, Any] = {name: Share(*one) if isinstance(one, list) else one for name, one in facts.items()}
     made["starts_on"] = date.fromisoformat(facts["starts_on"])
     made.setdefault("sources", sources or {})
-    return Rules(**made)
+    return ElectionRules(**made)
 
 
-def _cited(law: str, articles: Mapping[int, str]) -> dict[str, str]:
+def _build_source_citations(law: str, articles: Mapping[int, str]) -> dict[str, str]:
     return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
 _BOTH = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling_days"}
 _COUNT = "turnout majority second proxies"
-RESIDENTS = Rules(
-    "residents", sources=_cited("residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"})
+RESIDENTS = ElectionRules(
+    "residents",
+    sources=_build_source_citations("residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}),
 )
 SHIPPED = {
     one.code: one
@@ -139,15 +140,17 @@ SHIPPED = {
         RESIDENTS,
         replace(RESIDENTS, code="households"),
         replace(RESIDENTS, code="representatives", turnout=Share(2, 3, strictly=True), proxies=0, mobile_keepers=0),
-        Rules(
+        ElectionRules(
             "villagers",
             held_in="village",
             least_seats=3,
             most_seats=7,
             proposers=1,
-            sources=_cited("villagers", {**_BOTH, 18: f"proposers surplus {_COUNT}", 24: "handover_days"}),
+            sources=_build_source_citations(
+                "villagers", {**_BOTH, 18: f"proposers surplus {_COUNT}", 24: "handover_days"}
+            ),
         ),
-        Rules(
+        ElectionRules(
             "party",
             body="branch",
             held_in="",

@@ -9,16 +9,16 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import ballots, wording
-from mulin.apps.election.rules.state import Closed, Fact, Papers, Pile, Runner, State, Vote
+from mulin.apps.election.rules.state import BallotFigures, CandidateState, ClosedTable, ElectionState, Fact, Pile, Vote
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 
-MOST_TABLES = 30
+MAX_TABLES = 30
 SMALLEST_PILE = 10  # sums of fewer ballots would come close to showing single ones
 
 
-def current(state: State, *phases: str) -> Vote:
+def get_running_vote(state: ElectionState, *phases: str) -> Vote:
     """Return the running vote, refusing unless it is in one of the given phases."""
     vote = state.running
     if vote is None:
@@ -28,19 +28,19 @@ def current(state: State, *phases: str) -> Vote:
     return vote
 
 
-def _with(state: State, vote: Vote, **changes: Any) -> State:
+def _replace_last_vote(state: ElectionState, vote: Vote, **changes: Any) -> ElectionState:
     return replace(state, votes=(*state.votes[:-1], replace(vote, **changes)))
 
 
-def printed(state: State, fact: Fact, _at: datetime) -> State:
+def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
     require(not state.running, _("上一次投票还没有结果。"))
     require(state.open_seats, _("名额已经选满了。"))
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
     require(not all(state.boxes.values()), _("请先设一个投票站。"))
-    against = [*ballots.against_list(state, fact["listed"]), *ballots.against_candidates(state)]
+    against = [*ballots.list_voter_list_obstacles(state, fact["listed"]), *ballots.list_candidate_obstacles(state)]
     require(not against, "".join(against))
-    ballot = ballots.next_ballot(state)
+    ballot = ballots.build_next_ballot(state)
     require(all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts), _("候选人对不上。"))
     posts = tuple(replace(post, names=tuple(fact["names"][post.key])) for post in ballot.posts)
     vote = Vote(len(state.votes) + 1, replace(ballot, posts=posts), fact["printed"], state.recommending)
@@ -49,26 +49,31 @@ def printed(state: State, fact: Fact, _at: datetime) -> State:
     return replace(state, votes=(*state.votes, vote), runners=runners)
 
 
-def _need_seal(vote: Vote, box: int, seal: str) -> None:
+def _require_matching_seal(vote: Vote, box: int, seal: str) -> None:
     if seal != vote.seals[box]:
         said = _("封条号“%(seal)s”和封箱时记的不一样。请再看一遍；封条确实被换过，请把这次投票作废。")
         raise Refusal(said % {"seal": seal})
 
 
-def box_handed(state: State, fact: Fact, _at: datetime) -> State:
+def apply_box_custody_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record that a ballot box was sealed empty, or changed hands under the same seal."""
-    vote, box = current(state, "voting"), fact["box"]
+    vote, box = get_running_vote(state, "voting"), fact["box"]
     require(box in state.boxes and box not in vote.boxes, _("这个票箱已经开了。"))
     if box in vote.seals:
-        _need_seal(vote, box, fact["seal"])
+        _require_matching_seal(vote, box, fact["seal"])
     else:
         require(fact["seal"] not in vote.seals.values(), _("这个封条号已经用在别的票箱上了。"))
     if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
-        raise Refusal(_("只写了 %(n)s 位。") % {"n": fact["keepers"]} + wording.cited(state.rules, "mobile_keepers"))
-    return _with(state, vote, seals={**vote.seals, box: fact["seal"]}, custody=(*vote.custody, fact["digest"]))
+        raise Refusal(
+            _("只写了 %(n)s 位。") % {"n": fact["keepers"]}
+            + wording.format_rule_citation(state.rules, "mobile_keepers")
+        )
+    return _replace_last_vote(
+        state, vote, seals={**vote.seals, box: fact["seal"]}, custody=(*vote.custody, fact["digest"])
+    )
 
 
-def _need_sum(vote: Vote) -> None:
+def _require_ballots_accounted_for(vote: Vote) -> None:
     papers = vote.papers
     if (total := papers.issued + papers.spoiled + papers.left) != vote.printed:
         said = _(
@@ -77,22 +82,26 @@ def _need_sum(vote: Vote) -> None:
         raise Refusal(said % {**vars(papers), "total": total, "printed": vote.printed})
 
 
-def box_opened(state: State, fact: Fact, at: datetime) -> State:
+def apply_box_opened(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the numbers of an opened box's still folded ballots, correctable until there is a result."""
-    vote, box = current(state, "voting", "counting"), fact["box"]
+    vote, box = get_running_vote(state, "voting", "counting"), fact["box"]
     require(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
     require(vote.recommending or to_local_date(at) >= state.day, _("还没到选举日。"))
     if not state.rules.in_hall:
         require(box in vote.seals, _("这个票箱没有封箱的记录，请先记下封条号和看管的人。"))
-        _need_seal(vote, box, fact["seal"])
-    vote = replace(vote, boxes={**vote.boxes, box: Papers(*fact["papers"])})
+        _require_matching_seal(vote, box, fact["seal"])
+    vote = replace(vote, boxes={**vote.boxes, box: BallotFigures(*fact["papers"])})
     if len(state.boxes) == 1:
-        _need_sum(vote)
+        _require_ballots_accounted_for(vote)
     # Figures corrected during the count are judged again, and may void the vote.
-    return count_begun(_with(state, vote), fact, at) if vote.phase == "counting" else _with(state, vote)
+    return (
+        apply_count_begun(_replace_last_vote(state, vote), fact, at)
+        if vote.phase == "counting"
+        else _replace_last_vote(state, vote)
+    )
 
 
-def judged(state: State, vote: Vote, due: int, present: int | None) -> Vote:
+def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, present: int | None) -> Vote:
     """Return a vote with its turnout and faults; without a meeting's sign-in, ballots issued count as attendance."""
     issued = vote.papers.issued
     open_to_all = vote.recommending and state.rules.party
@@ -103,73 +112,77 @@ def judged(state: State, vote: Vote, due: int, present: int | None) -> Vote:
     return replace(vote, faults=tally.faults(rules, vote.turnout))
 
 
-def count_begun(state: State, fact: Fact, at: datetime) -> State:
+def apply_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty."""
-    vote = current(state, "voting", "counting")
+    vote = get_running_vote(state, "voting", "counting")
     require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱没有开。"))
-    _need_sum(vote)
+    _require_ballots_accounted_for(vote)
     if vote.recounts:  # who could vote that day does not change
-        vote = judged(state, vote, vote.due, None if fact["present"] is None else vote.present)
+        vote = compute_turnout_and_faults(state, vote, vote.due, None if fact["present"] is None else vote.present)
     else:
-        against = list(ballots.against_list(state, fact["due"]))
+        against = list(ballots.list_voter_list_obstacles(state, fact["due"]))
         require(not against, "".join(against))
-        vote = judged(state, vote, fact["due"], fact["present"])
+        vote = compute_turnout_and_faults(state, vote, fact["due"], fact["present"])
     if vote.papers.issued > (most := min(vote.due, vote.present)):
         said = _("发出了 %(issued)s 张，可是能领票的只有 %(most)s 位。请核对签到和名单。")
         raise Refusal(said % {"issued": vote.papers.issued, "most": most})
     if vote.faults:
-        return _with(replace(state, stale=state.stale | {"result"}), vote, phase="void", ended_at=at)
-    return _with(state, vote, phase="counting")
+        return _replace_last_vote(replace(state, stale=state.stale | {"result"}), vote, phase="void", ended_at=at)
+    return _replace_last_vote(state, vote, phase="counting")
 
 
-def voided(state: State, fact: Fact, at: datetime) -> State:
+def apply_vote_voided(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Mark the running vote as void, with the election committee's reason."""
-    return _with(state, current(state, "voting", "counting"), phase="void", reason=fact["reason"], ended_at=at)
+    return _replace_last_vote(
+        state, get_running_vote(state, "voting", "counting"), phase="void", reason=fact["reason"], ended_at=at
+    )
 
 
-def table_seated(state: State, fact: Fact, _at: datetime) -> State:
+def apply_table_seated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a counting table to the running vote."""
-    vote = current(state, "voting", "counting")
-    require(len(vote.tables) < MOST_TABLES, _("计票桌太多了。"))
+    vote = get_running_vote(state, "voting", "counting")
+    require(len(vote.tables) < MAX_TABLES, _("计票桌太多了。"))
     if fact.get("on_paper"):
         vote = replace(vote, on_paper=vote.on_paper | {fact["table"]})
-    return _with(state, vote, tables={**vote.tables, fact["table"]: None})
+    return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
 
 
-def need_open_table(state: State, table: int) -> Vote:
+def require_open_table(state: ElectionState, table: int) -> Vote:
     """Return the vote being counted, refusing if the given counting table is closed."""
-    vote = current(state, "counting")
+    vote = get_running_vote(state, "counting")
     require(vote.tables[table] is None, _("这一桌已经计完了。还要录，请监票人重新打开。"))
     return vote
 
 
-def seat_relieved(state: State, _fact: Fact, _at: datetime) -> State:
+def apply_table_member_replaced(state: ElectionState, _fact: Fact, _at: datetime) -> ElectionState:
     """Allow a counting table member's replacement while a vote is running; the state is unchanged."""
-    current(state, "voting", "counting")
+    get_running_vote(state, "voting", "counting")
     return state
 
 
-def decided(state: State, fact: Fact, _at: datetime) -> State:
+def apply_ballot_ruled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record that the scrutineer ruled on a ballot or deleted a surplus last one; the entry holds no marks."""
-    vote = need_open_table(state, fact["table"])
+    vote = require_open_table(state, fact["table"])
     one = {(fact["table"], fact["number"])}
-    return _with(state, vote, decided=vote.decided - one if fact["struck"] else vote.decided | one)
+    return _replace_last_vote(state, vote, decided=vote.decided - one if fact["struck"] else vote.decided | one)
 
 
-def table_closed(state: State, fact: Fact, _at: datetime) -> State:
+def apply_table_closed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a counting table as finished, with its number of ballots and their digest."""
-    vote = need_open_table(state, fact["table"])
-    return _with(state, vote, tables={**vote.tables, fact["table"]: Closed(fact["papers"], fact["digest"])})
+    vote = require_open_table(state, fact["table"])
+    return _replace_last_vote(
+        state, vote, tables={**vote.tables, fact["table"]: ClosedTable(fact["papers"], fact["digest"])}
+    )
 
 
-def table_reopened(state: State, fact: Fact, _at: datetime) -> State:
+def apply_table_reopened(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a closed counting table as open again."""
-    vote = current(state, "counting")
+    vote = get_running_vote(state, "counting")
     require(vote.tables[fact["table"]], _("这一桌还没有计完。"))
-    return _with(state, vote, tables={**vote.tables, fact["table"]: None})
+    return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
 
 
-def against_result(vote: Vote) -> str:
+def describe_result_obstacle(vote: Vote) -> str:
     """Return why a vote's result cannot be announced yet, or "" if it can."""
     if waiting := [str(order) for order, closed in vote.tables.items() if closed is None]:
         return _("第 %(tables)s 桌还没有计完。") % {"tables": _("、").join(waiting)}
@@ -180,7 +193,7 @@ def against_result(vote: Vote) -> str:
     return ""
 
 
-def pooled(vote: Vote) -> list[tuple[int, ...]]:
+def pool_small_tables(vote: Vote) -> list[tuple[int, ...]]:
     """Group the counting tables for publication: each alone, but a small one with the next smallest."""
     piles: list[tuple[int, tuple[int, ...]]] = sorted(
         (closed.papers, (order,)) for order, closed in vote.tables.items() if closed
@@ -192,7 +205,7 @@ def pooled(vote: Vote) -> list[tuple[int, ...]]:
     return sorted(tables for _size, tables in piles)
 
 
-def pile_facts(pile: Pile) -> dict[str, Any]:
+def serialize_pile(pile: Pile) -> dict[str, Any]:
     """Return a group of tables' published totals as an entry stores them."""
     sums = pile.sums
     lines = [[one.post, one.name, one.yes, one.no, one.blank, one.void, one.written] for one in sums.lines]
@@ -205,7 +218,7 @@ def pile_facts(pile: Pile) -> dict[str, Any]:
     }
 
 
-def _pile(fact: Fact) -> Pile:
+def _parse_pile(fact: Fact) -> Pile:
     try:
         sums = tally.Sums(fact["papers"], fact["void"], fact["posts"], tuple(tally.Line(*one) for one in fact["lines"]))
     except ValueError as error:
@@ -213,11 +226,11 @@ def _pile(fact: Fact) -> Pile:
     return Pile(tuple(fact["tables"]), sums)
 
 
-def announced(state: State, fact: Fact, at: datetime) -> State:
+def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
-    vote = current(state, "counting")
-    require(not against_result(vote), against_result(vote))
-    vote = replace(vote, piles=tuple(map(_pile, fact["piles"])))
+    vote = get_running_vote(state, "counting")
+    require(not describe_result_obstacle(vote), describe_result_obstacle(vote))
+    vote = replace(vote, piles=tuple(map(_parse_pile, fact["piles"])))
     require(vote.sums.papers == vote.papers.returned, _("票数加起来对不上。"))
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
     require(vote.on_paper <= photos.keys(), _("在纸上计票的每一桌，都要有签了字的计票单照片。"))
@@ -225,7 +238,7 @@ def announced(state: State, fact: Fact, at: datetime) -> State:
     runners = dict(state.runners)
     for one in fact["written"]:
         posts = tuple(line.post for line in vote.sums.lines if line.name == one["key"])
-        runners[one["key"]] = Runner(
+        runners[one["key"]] = CandidateState(
             posts, one["digest"], one["woman"], frozenset(one.get("kin", ())), written=True, withdrawn=one["barred"]
         )
     state = replace(state, runners=runners, stale=state.stale | {"result"})
@@ -240,4 +253,4 @@ def announced(state: State, fact: Fact, at: datetime) -> State:
             relatives=state.relatives if state.rules.relatives == "post" else (),
             ineligible=[key for key, one in runners.items() if one.withdrawn],
         )
-    return _with(state, vote, phase="counted", result=result, known=len(runners), ended_at=at)
+    return _replace_last_vote(state, vote, phase="counted", result=result, known=len(runners), ended_at=at)

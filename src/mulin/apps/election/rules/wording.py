@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
-from mulin.apps.election.rules.usual import SHIPPED, Rules
+from mulin.apps.election.rules.usual import SHIPPED, ElectionRules
 from mulin.core.meetings.rules.laws import parse_citation
 from mulin.core.meetings.rules.procedure import UNVERIFIED
 from mulin.core.meetings.rules.wording import ProcedureFigure
@@ -75,19 +75,19 @@ _WHO = {
 }
 
 
-def office(rules: Rules, post: str) -> str:
+def get_post_title(rules: ElectionRules, post: str) -> str:
     """Return the translated title of a post, such as head or deputy, under these rules."""
     return _(OFFICES[rules.body][post])
 
 
-def name_body(rules: Rules, body: str) -> str:
+def get_deciding_body_name(rules: ElectionRules, body: str) -> str:
     """Return the name of the body that ruled on a result: the election committee or the higher body."""
     if body == "higher":
         return _("上级党委") if rules.party else _("街道（乡镇）")
     return _("本级党组织") if rules.party else _("选举委员会")
 
 
-def describe_bars(rules: Rules) -> str:
+def describe_eligibility_criteria(rules: ElectionRules) -> str:
     """Return the criteria that an eligibility check must verify, since no record shows them."""
     if rules.party:
         return _("审查时请核实：是本支部有被选举权的正式党员。")
@@ -100,17 +100,17 @@ def describe_bars(rules: Rules) -> str:
     return said
 
 
-def describe_objecting(rules: Rules) -> str:
+def describe_how_to_object(rules: ElectionRules) -> str:
     """Return the instructions for objecting to an election result."""
     said = _("对结果有异议，可以向%(committee)s或者%(higher)s提出：当面、书面，或者用邻里卡在本次选举的网页上提。")
-    said %= {"committee": name_body(rules, "committee"), "higher": name_body(rules, "higher")}
+    said %= {"committee": get_deciding_body_name(rules, "committee"), "higher": get_deciding_body_name(rules, "higher")}
     said += _("可以要求重新计票；处理结果和理由会公布。")
     if rules.held_in == "village":
         said += _("贿选、伪造选票等，还可以向乡镇或县级人大、政府举报（村民委员会组织法第二十一条）。")
     return said
 
 
-def share(one: Share) -> str:
+def format_share(one: Share) -> str:
     """Format a required share in words, such as "more than half"."""
     part = f"{one.of}/{one.out_of}"
     if one.strictly:
@@ -118,7 +118,7 @@ def share(one: Share) -> str:
     return _("至少 %(part)s") % {"part": part}
 
 
-def _proposers(rules: Rules) -> str:
+def _describe_proposers(rules: ElectionRules) -> str:
     if rules.body == "branch":
         return _("本人自荐，党员、居民或者党组织推荐")
     if rules.proposers == 1:
@@ -126,7 +126,7 @@ def _proposers(rules: Rules) -> str:
     return _("党组织，或者至少 %(n)s 名选民联名") % {"n": rules.proposers}
 
 
-def _words(rules: Rules) -> dict[str, str]:
+def _describe_each_rule(rules: ElectionRules) -> dict[str, str]:
     base = _("应到的人里%(share)s赞成") if rules.base == "entitled" else _("参加投票的人里%(share)s赞成")
     second = _("得票多的再选一次，票多的当选，在已投的票里要%(share)s")
     days = ("list_days", "objection_days", "ruling_days", "handover_days", *(["proxy_days"] if rules.proxies else []))
@@ -136,11 +136,13 @@ def _words(rules: Rules) -> dict[str, str]:
         "seats": _("%(least)s 到 %(most)s 人") % {"least": rules.least_seats, "most": rules.most_seats},
         "term_years": ngettext("%(n)s 年", "%(n)s 年", rules.term_years) % {"n": rules.term_years},
         **{name: ngettext("%(n)s 天", "%(n)s 天", n) % {"n": n} for name in days if (n := getattr(rules, name))},
-        "proposers": _proposers(rules),
-        "surplus": _("比名额多%(share)s") % {"share": share(rules.surplus)} if rules.surplus else _("多于名额"),
-        "turnout": _("有选举权的人里%(share)s") % {"share": share(rules.turnout)},
-        "majority": base % {"share": share(rules.majority)},
-        "second": second % {"share": share(rules.second)} if rules.second else _("得票多的再选一次，票数的要求不变"),
+        "proposers": _describe_proposers(rules),
+        "surplus": _("比名额多%(share)s") % {"share": format_share(rules.surplus)} if rules.surplus else _("多于名额"),
+        "turnout": _("有选举权的人里%(share)s") % {"share": format_share(rules.turnout)},
+        "majority": base % {"share": format_share(rules.majority)},
+        "second": second % {"share": format_share(rules.second)}
+        if rules.second
+        else _("得票多的再选一次，票数的要求不变"),
         "proxies": _("%(n)s 位，要书面委托；候选人不能代") % {"n": rules.proxies} if rules.proxies else _("不能委托"),
         "mobile_keepers": ngettext("%(n)s 人", "%(n)s 人", keepers) % {"n": keepers} if keepers else "",
         **{name: str(choices[getattr(rules, name)]) for name, choices in CHOICES.items()},
@@ -149,9 +151,9 @@ def _words(rules: Rules) -> dict[str, str]:
     }
 
 
-def figures(rules: Rules) -> Iterator[ProcedureFigure]:
+def list_rule_figures(rules: ElectionRules) -> Iterator[ProcedureFigure]:
     """Yield every rule of this kind of election, in words and with its source."""
-    words = _words(rules)
+    words = _describe_each_rule(rules)
     for name, title in LABELS.items():
         if words.get(name):
             source = rules.sources.get(name, "")
@@ -165,12 +167,12 @@ def figures(rules: Rules) -> Iterator[ProcedureFigure]:
             )
 
 
-def figure(rules: Rules, name: str) -> ProcedureFigure:
+def get_rule_figure(rules: ElectionRules, name: str) -> ProcedureFigure:
     """Return one election rule by name, in words and with its source."""
-    return next(one for one in figures(rules) if one.name == name)
+    return next(one for one in list_rule_figures(rules) if one.name == name)
 
 
-def cited(rules: Rules, name: str) -> str:
+def format_rule_citation(rules: ElectionRules, name: str) -> str:
     """Format an election rule with its source, for quoting in a refusal or a result."""
-    one = figure(rules, name)
+    one = get_rule_figure(rules, name)
     return _("%(title)s：%(words)s（%(ground)s）。") % {"title": one.title, "words": one.words, "ground": one.ground}

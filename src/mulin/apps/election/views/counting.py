@@ -21,13 +21,13 @@ from django.views.decorators.cache import never_cache
 
 from mulin import canon
 from mulin.apps.election.actions import counting
-from mulin.apps.election.forms.day import CodeForm, NumberForm, SheetForm
+from mulin.apps.election.forms.day import BallotEntryForm, BallotNumberForm, SeatCodeForm
 from mulin.apps.election.models import Seat
 from mulin.apps.election.queries import count
-from mulin.apps.election.queries.file import File, of
+from mulin.apps.election.queries.file import ElectionFile, load_election_file
 from mulin.apps.election.rules import marks, reasons
 from mulin.apps.election.rules.state import Vote
-from mulin.apps.election.views.paper_sums import serve_sums
+from mulin.apps.election.views.paper_sums import serve_paper_totals_form
 from mulin.core import offline, typed
 from mulin.core.access import limits, tokens
 from mulin.core.pages import Request, declare_page_access
@@ -48,7 +48,7 @@ SHELL = offline.OfflineShell(
 )
 
 
-def _held(request: Request) -> QuerySet[Seat]:
+def _list_device_seats(request: Request) -> QuerySet[Seat]:
     """Return the counting seats that this device opened and that no other device has taken since."""
     session = request.session
     return Seat.objects.filter(
@@ -56,18 +56,18 @@ def _held(request: Request) -> QuerySet[Seat]:
     )
 
 
-def sits_at(request: Request, file: File) -> bool:
+def has_counting_seat(request: Request, file: ElectionFile) -> bool:
     """Return whether this device holds a counting seat in the election's latest vote."""
-    return _held(request).filter(table__election=file.row, table__vote=len(file.state.votes)).exists()
+    return _list_device_seats(request).filter(table__election=file.row, table__vote=len(file.state.votes)).exists()
 
 
-def _vote(seat: Seat, file: File) -> Vote | None:
+def _find_seat_vote(seat: Seat, file: ElectionFile) -> Vote | None:
     """Return the vote that a counting seat belongs to, or None if that vote is no longer running."""
     vote = file.state.running
     return vote if vote and vote.number == seat.table.vote else None
 
 
-def _admit(request: Request, code: str) -> Seat:
+def _open_seat_with_code(request: Request, code: str) -> Seat:
     bucket = f"seat:{limits.get_client_ip(request)}"
     require(
         limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
@@ -81,13 +81,13 @@ def _admit(request: Request, code: str) -> Seat:
         raise Refusal(_("没有这个口令，或者已经换掉了。请照纸上的再对一遍。"))
     # Only wrong codes count against the rate limit.
     limits.refund_attempt(bucket)
-    require(_vote(seat, of(seat.table.election)), _("这次计票已经结束了。"))
+    require(_find_seat_vote(seat, load_election_file(seat.table.election)), _("这次计票已经结束了。"))
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles = request.session.get(TYPED, {})
     if seat.role in counting.TYPISTS:
         same = roles.get(str(seat.table_id), seat.role) == seat.role
         require(same, _("这台设备已经是这一桌另一位计票人的。两位要各用自己的设备。"))
-    counting.take_seat(seat=seat, device=request.session.setdefault(DEVICE, secrets.token_hex(16)))
+    counting.bind_seat_to_device(seat=seat, device=request.session.setdefault(DEVICE, secrets.token_hex(16)))
     if seat.role in counting.TYPISTS:
         request.session[TYPED] = {**roles, str(seat.table_id): seat.role}
     request.session.cycle_key()
@@ -96,33 +96,37 @@ def _admit(request: Request, code: str) -> Seat:
 
 
 @declare_page_access(everybody=True, post=True)
-def door(request: Request) -> HttpResponse:
+def enter_seat_code(request: Request) -> HttpResponse:
     """Show and process the form for a counting seat's access code."""
-    form = CodeForm(request.POST if request.method == "POST" else None)
+    form = SeatCodeForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form, "code"):
-            return redirect("election:seat", _admit(request, form.cleaned_data["code"]).uuid)
+            return redirect("election:seat", _open_seat_with_code(request, form.cleaned_data["code"]).uuid)
     return render(request, "election/door.html", {"form": form}, status=get_form_status_code(request))
 
 
-def _seat(request: Request, uuid: UUID) -> Seat | None:
-    rows = _held(request).select_related("table__election__thread", "table__election__group").filter(uuid=uuid)
+def _find_device_seat(request: Request, uuid: UUID) -> Seat | None:
+    rows = (
+        _list_device_seats(request)
+        .select_related("table__election__thread", "table__election__group")
+        .filter(uuid=uuid)
+    )
     return next(iter(rows), None)  # as in `gate.get`: an ordered query with joins is slow to compile
 
 
-def _number(text: str) -> int:
+def _parse_ballot_number(text: str) -> int:
     try:
         return min(max(typed.parse_int(text), 0), 1_000_000)
     except Refusal:
         return 0
 
 
-def _live(seat: Seat, file: File, vote: Vote) -> dict[str, Any]:
+def _build_live_seat_context(seat: Seat, file: ElectionFile, vote: Vote) -> dict[str, Any]:
     """Return the context of a seat page's self-refreshing part; a changed `layout` reloads the whole page."""
-    (progress,) = count.progress(file, vote, seat.table.order)
-    waiting = count.disputed(table=seat.table)[:SHOWN] if progress.disputed else []
+    (progress,) = count.list_table_progress(file, vote, seat.table.order)
+    waiting = count.list_disputed_ballots(table=seat.table)[:SHOWN] if progress.disputed else []
     judges = seat.role == Seat.Role.SCRUTINEER
-    disputed = [(one.number, count.differences(file, vote, one) if judges else []) for one in waiting]
+    disputed = [(one.number, count.list_reading_differences(file, vote, one) if judges else []) for one in waiting]
     return {
         "seat": seat,
         "file": file,
@@ -136,51 +140,53 @@ def _live(seat: Seat, file: File, vote: Vote) -> dict[str, Any]:
     }
 
 
-def _press(request: Request, seat: Seat, what: str) -> None:
+def _handle_scrutineer_button(request: Request, seat: Seat, what: str) -> None:
     """Run the scrutineer's action: pick a reading, delete a ballot, close or reopen the table, free a device."""
-    now, form = timezone.now(), NumberForm(request.POST)
+    now, form = timezone.now(), BallotNumberForm(request.POST)
     number = form.cleaned_data["number"] if form.is_valid() else 0
     if seat.role != Seat.Role.SCRUTINEER:
         raise Http404
     with refusal_as_message(request):
-        if what in counting.TYPISTS and (sheet := count.disputed(table=seat.table, number=number).first()):
-            counting.decide(seat=seat, number=number, reading=marks.read(getattr(sheet, what)), now=now)
+        if what in counting.TYPISTS and (sheet := count.list_disputed_ballots(table=seat.table, number=number).first()):
+            counting.rule_on_ballot(
+                seat=seat, number=number, reading=marks.parse_ballot_reading(getattr(sheet, what)), now=now
+            )
         elif what == "strike":
-            counting.strike_last(seat=seat, number=number, now=now)
+            counting.delete_last_typed_ballot(seat=seat, number=number, now=now)
         elif what == "close":
-            counting.close_table(seat=seat, now=now)
+            counting.close_counting_table(seat=seat, now=now)
         elif what == "reopen":
-            counting.reopen_table(seat=seat, now=now)
+            counting.reopen_counting_table(seat=seat, now=now)
         elif what == "free":
-            counting.free_seat(seat=seat, role=request.POST.get("role", "").replace("\x00", ""), now=now)
+            counting.release_typist_device(seat=seat, role=request.POST.get("role", "").replace("\x00", ""), now=now)
             messages.success(request, _("请这一位在新的设备上再输一次口令。"))
 
 
-def _typed(seat: Seat, form: SheetForm) -> bool:
+def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
     if form.is_valid():
         with refusal_as_form_error(form):
             number, now = form.cleaned_data["number"], timezone.now()
             if seat.role == Seat.Role.SCRUTINEER:
-                counting.decide(seat=seat, number=number, reading=form.reading(), now=now)
+                counting.rule_on_ballot(seat=seat, number=number, reading=form.reading(), now=now)
             else:
-                counting.type_sheets(seat=seat, readings={number: form.reading()}, now=now)
+                counting.record_typed_ballots(seat=seat, readings={number: form.reading()}, now=now)
             return True
     return False
 
 
 @declare_page_access(everybody=True, post=True)
 @never_cache
-def seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
+def show_counting_seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
     """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
-    row, what = _seat(request, uuid), request.POST.get("do", "")
+    row, what = _find_device_seat(request, uuid), request.POST.get("do", "")
     if row is None:
         if request.method == "POST" or "live" in request.GET:
             raise Http404
         return redirect("election:door")
-    file = of(row.table.election)
-    vote = _vote(row, file)
+    file = load_election_file(row.table.election)
+    vote = _find_seat_vote(row, file)
     if what == "leave":
-        counting.leave_seat(seat=row)
+        counting.unbind_seat_from_device(seat=row)
         request.session[SEATS] = [one for one in request.session[SEATS] if one != str(uuid)]
         return redirect("election:door")
     if vote is None:
@@ -191,42 +197,44 @@ def seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one a
         messages.info(request, _("这次计票已经结束了，谢谢您。"))
         return redirect("election:election", file.number)
     if what:
-        _press(request, row, what)
+        _handle_scrutineer_button(request, row, what)
         return redirect("election:seat", uuid)
     if "live" in request.GET:
-        return render(request, "election/seat_live.html", _live(row, file, vote))
-    return (serve_sums if row.table.order in vote.on_paper else _ballot)(request, row, file, vote)
+        return render(request, "election/seat_live.html", _build_live_seat_context(row, file, vote))
+    return (serve_paper_totals_form if row.table.order in vote.on_paper else _serve_ballot_form)(
+        request, row, file, vote
+    )
 
 
-def _lines(form: SheetForm) -> SafeString:
+def _render_ballot_lines(form: BallotEntryForm) -> SafeString:
     return render_to_string("election/seat_ballot.html", {"form": form})
 
 
-def _ballot(request: Request, row: Seat, file: File, vote: Vote) -> HttpResponse:
+def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
     """Show or process the form for one ballot, answering a device's queued submission in JSON."""
-    form = SheetForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
+    form = BallotEntryForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
     if form is None:  # a blank ballot is the same at every seat
         ballot = get_cached_fragment(
             f"ballot.{file.number}.{vote.number}.{sorted(vote.ballot.struck)}",
-            lambda: _lines(SheetForm(file=file, vote=vote)),
+            lambda: _render_ballot_lines(BallotEntryForm(file=file, vote=vote)),
         )
     else:
-        saved = _typed(row, form)
+        saved = _save_ballot_form(row, form)
         if request.headers.get("Accept") == "application/json":
             wrong = "".join(str(one) for errors in form.errors.values() for one in errors)
             return JsonResponse({"error": wrong}, status=200 if saved else 422)
         if saved:
             return redirect("election:seat", row.uuid)
-        ballot = _lines(form)
-    context = _live(row, file, vote)
-    asked = _number(request.POST.get("number") or request.GET.get("number", ""))
+        ballot = _render_ballot_lines(form)
+    context = _build_live_seat_context(row, file, vote)
+    asked = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
     number = asked or (0 if context["judges"] else context["last"] + 1)
     context |= {
         "form": form,
         "ballot": ballot,
         "number": number,
         "asked": asked,
-        "title": reasons.title(file.state, vote),
+        "title": reasons.format_vote_title(file.state, vote),
         "marks": marks,
     }
     context["tabs"] = ""  # a phone needs the room for the ballot
@@ -234,20 +242,22 @@ def _ballot(request: Request, row: Seat, file: File, vote: Vote) -> HttpResponse
 
 
 @declare_page_access(everybody=True)
-def who(request: Request, uuid: UUID) -> HttpResponse:
+def show_seat_status(request: Request, uuid: UUID) -> HttpResponse:
     """Return whether this device still holds a counting seat, which its outbox checks before sending."""
-    answer = JsonResponse({"owner": str(uuid), "token": get_token(request)} if _seat(request, uuid) else {"owner": ""})
+    answer = JsonResponse(
+        {"owner": str(uuid), "token": get_token(request)} if _find_device_seat(request, uuid) else {"owner": ""}
+    )
     add_never_cache_headers(answer)
     return answer
 
 
 @declare_page_access(everybody=True)
-def shell(request: Request) -> HttpResponse:
+def show_offline_seat_shell(request: Request) -> HttpResponse:
     """Show the empty page that replaces a typist's page offline and that the device fills in."""
     return render(request, "election/shell.html")
 
 
 @declare_page_access(everybody=True)
-def worker(request: Request) -> HttpResponse:
+def serve_counting_service_worker(request: Request) -> HttpResponse:
     """Serve the service worker that caches the offline counting page."""
     return offline.serve_service_worker(request, SHELL)

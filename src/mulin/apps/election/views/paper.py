@@ -13,9 +13,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.election.paper import notices, voting
-from mulin.apps.election.paper.frame import Frame
-from mulin.apps.election.policies import VERB
-from mulin.apps.election.queries.file import File, read
+from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.policies import RUN_PERMISSION
+from mulin.apps.election.queries.file import ElectionFile, get_election_file_or_404
 from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.meetings.models import Capacity
 from mulin.core.pages import Request, declare_page_access
@@ -25,35 +25,35 @@ from mulin.core.submit import refusal_as_message
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
-Papers = dict[str, tuple[Name, Callable[[Frame], Sequence[typeset.Piece]]]]
-PUBLIC: Papers = {
-    "day": ("poster", notices.day),
-    "candidates": ("poster", notices.candidates),
-    "voting": ("poster", notices.voting),
-    "result": ("poster", notices.result),
+PrintoutBuilders = dict[str, tuple[Name, Callable[[ElectionLetterhead], Sequence[typeset.Piece]]]]
+PUBLIC: PrintoutBuilders = {
+    "day": ("poster", notices.build_election_day_notice),
+    "candidates": ("poster", notices.build_candidates_notice),
+    "voting": ("poster", notices.build_voting_notice),
+    "result": ("poster", notices.build_election_result_notice),
 }
-PRIVATE: Papers = {
-    "list": ("list", notices.voters),
-    "rulings": ("record", notices.rulings),
-    "proxies": ("list", notices.proxies),
-    "forms": ("record", notices.forms),
-    "signing": ("list", voting.signing),
-    "counting": ("record", voting.counting),
-    "custody": ("record", voting.custody),
-    "seats": ("record", voting.seats),
+PRIVATE: PrintoutBuilders = {
+    "list": ("list", notices.build_posted_voter_list),
+    "rulings": ("record", notices.build_rulings_notice),
+    "proxies": ("list", notices.build_proxy_list),
+    "forms": ("record", notices.build_blank_election_forms),
+    "signing": ("list", voting.build_voter_signature_sheets),
+    "counting": ("record", voting.build_table_tally_sheets),
+    "custody": ("record", voting.build_box_custody_sheets),
+    "seats": ("record", voting.build_seat_code_sheets),
 }
 
 
-def _frame(request: Request, file: File) -> Frame:
+def _build_letterhead(request: Request, file: ElectionFile) -> ElectionLetterhead:
     day = find_latest_sealed_day()
     link, door = (
         request.build_absolute_uri(one)
         for one in (reverse("election:election", args=[file.number]), reverse("election:door"))
     )
-    return Frame(file, link, door, timezone.localdate(), day.code if day else "")
+    return ElectionLetterhead(file, link, door, timezone.localdate(), day.code if day else "")
 
 
-def _named_on(file: File, name: str) -> Disclosure:
+def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:
     """Return the people whom a printout names; candidates and box custodians are exempt as public roles."""
     voters = file.row.voters.all()
     if name == "list" and file.row.meeting:
@@ -66,42 +66,50 @@ def _named_on(file: File, name: str) -> Disclosure:
         return Disclosure(people, "name", gettext_noop("打印委托投票的名单"))
     if name == "seats":
         return Disclosure(
-            iter_column_uuids(voting.seated(file), "person__uuid"), "name", gettext_noop("打印计票人的座位条")
+            iter_column_uuids(voting.list_active_seats(file), "person__uuid"),
+            "name",
+            gettext_noop("打印计票人的座位条"),
         )
     return NOBODY
 
 
-def _print(request: Request, file: File, papers: Papers, name: str) -> HttpResponse:
+def _render_election_pdf(request: Request, file: ElectionFile, papers: PrintoutBuilders, name: str) -> HttpResponse:
     if name not in papers:
         raise Http404
     kind, make = papers[name]
-    made = make(_frame(request, file))
+    made = make(_build_letterhead(request, file))
     if not made:
         raise Http404
     return render_pdf_response(
-        kind, made, file=f"{file.number}-{name}", place_path=file.row.place.path, discloses=_named_on(file, name)
+        kind,
+        made,
+        file=f"{file.number}-{name}",
+        place_path=file.row.place.path,
+        discloses=_build_printout_disclosure(file, name),
     )
 
 
 @declare_page_access(everybody=True)
-def notice(request: Request, number: str, name: str) -> HttpResponse:
+def download_election_notice(request: Request, number: str, name: str) -> HttpResponse:
     """Return a public election notice, which names no voter, as PDF."""
-    return _print(request, read(number, request.viewer), PUBLIC, name)
+    return _render_election_pdf(request, get_election_file_or_404(number, request.viewer), PUBLIC, name)
 
 
-@declare_page_access(verb=VERB)
-def paper(request: Request, number: str, name: str) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION)
+def download_election_printout(request: Request, number: str, name: str) -> HttpResponse:
     """Return any election printout except the ballots as PDF, for the election's staff."""
     with refusal_as_message(request, messages.WARNING):
-        return _print(request, read(number, request.viewer, "run"), PUBLIC | PRIVATE, name)
+        return _render_election_pdf(
+            request, get_election_file_or_404(number, request.viewer, "run"), PUBLIC | PRIVATE, name
+        )
     return redirect("election:keep", number)
 
 
-@declare_page_access(verb=VERB)
-def ballots(request: Request, number: str, order: int) -> HttpResponse:
+@declare_page_access(verb=RUN_PERMISSION)
+def download_election_ballots(request: Request, number: str, order: int) -> HttpResponse:
     """Return a batch of ballots from stub number `order` as PDF, warning first if the font lacks a character."""
-    file = read(number, request.viewer, "run")
-    made = voting.ballots(_frame(request, file), order)
+    file = get_election_file_or_404(number, request.viewer, "run")
+    made = voting.build_election_ballots(_build_letterhead(request, file), order)
     if not made:
         raise Http404
     try:

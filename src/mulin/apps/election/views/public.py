@@ -18,13 +18,18 @@ from mulin.apps.election.actions import contesting, voters
 from mulin.apps.election.forms.contesting import OwnResultObjectionForm
 from mulin.apps.election.forms.people import OwnObjectionForm
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import VERB
+from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import count, plan, register
-from mulin.apps.election.queries.file import JOINS, elections, of, read
+from mulin.apps.election.queries.file import (
+    ELECTION_RELATIONS,
+    get_election_file_or_404,
+    list_visible_elections,
+    load_election_file,
+)
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.state import Vote
 from mulin.apps.election.rules.usual import TITLES
-from mulin.apps.election.views.counting import sits_at
+from mulin.apps.election.views.counting import has_counting_seat
 from mulin.core import gate
 from mulin.core.meetings.views.asked import PAGE_SIZE
 from mulin.core.pages import Request, declare_page_access
@@ -34,59 +39,61 @@ from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Attachment
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
-NAMES_A_PAGE = 100
+NAMES_PER_PAGE = 100
 
 
 @declare_page_access(everybody=True)
-def every(request: Request) -> HttpResponse:
+def list_public_elections(request: Request) -> HttpResponse:
     """List all elections, and the kinds of election rules."""
-    shown = Paginator(elections(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
+    shown = Paginator(list_visible_elections(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "election/elections.html", {"page": shown, "kinds": TITLES})
 
 
-def _whole(row: Election, *, runs: bool) -> SafeString:
-    file = of(row)
+def _render_election_body(row: Election, *, runs: bool) -> SafeString:
+    file = load_election_file(row)
     state, photos = file.state, {}
     if any(one.photo for one in state.notices):
         rows = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
         photos = {one.sha256: one for one in rows}
     context = {
         "file": file,
-        "seats": plan.seats(state),
-        "dates": plan.dates(state),
+        "seats": plan.describe_election_seats(state),
+        "dates": plan.list_election_dates(state),
         "photos": [(one, photos[one.photo]) for one in state.notices if one.photo in photos],
-        "standing": plan.standing(file),
-        "elected": plan.elected(file),
-        "reports": count.list_holding_first(file),
-        "figures": list(wording.figures(state.rules)),
-        "rulings": count.list_rulings(file),
-        "objecting": wording.describe_objecting(state.rules) if state.counted and not state.cancelled else "",
-        "honest": reasons.honest(),
+        "standing": plan.list_candidate_rows(file),
+        "elected": plan.list_elected_by_post(file),
+        "reports": count.list_reports_valid_first(file),
+        "figures": list(wording.list_rule_figures(state.rules)),
+        "rulings": count.describe_result_rulings(file),
+        "objecting": wording.describe_how_to_object(state.rules) if state.counted and not state.cancelled else "",
+        "honest": reasons.describe_count_guarantees(),
         "runs": runs,
     }
     return render_to_string("election/election_whole.html", context)
 
 
 @declare_page_access(everybody=True)
-def election(request: Request, number: str) -> HttpResponse:
+def show_public_election(request: Request, number: str) -> HttpResponse:
     """Show an election's dates, candidates, rules and result, with an extra link for its staff."""
     by = request.viewer
-    row = gate.get_visible_or_404(Election.objects.select_related(*JOINS), by, "read", thread__number=number)
-    runs = by.can(VERB, row.place.path) and gate.has_permission(by, "run", row)
-    whole = get_cached_fragment(f"election.{number}.{runs}", lambda: _whole(row, runs=runs))
+    row = gate.get_visible_or_404(
+        Election.objects.select_related(*ELECTION_RELATIONS), by, "read", thread__number=number
+    )
+    runs = by.can(RUN_PERMISSION, row.place.path) and gate.has_permission(by, "run", row)
+    whole = get_cached_fragment(f"election.{number}.{runs}", lambda: _render_election_body(row, runs=runs))
     return render(request, "election/election.html", {"row": row, "whole": whole})
 
 
-def _describe_extras(vote: Vote) -> dict[str, object]:
+def _build_optional_vote_fields(vote: Vote) -> dict[str, object]:
     aside = {**asdict(vote.set_aside), "on": vote.set_aside.on.isoformat()} if vote.set_aside else None
     found = {"recounts": vote.recounts, "set_aside": aside, "on_paper": sorted(vote.on_paper)}
     return {name: one for name, one in found.items() if one}
 
 
 @declare_page_access(everybody=True)
-def sums(request: Request, number: str) -> HttpResponse:
+def download_election_totals(request: Request, number: str) -> HttpResponse:
     """Return an election's published figures as JSON, for recounting with another program."""
-    file = read(number, request.viewer)
+    file = get_election_file_or_404(number, request.viewer)
     state = file.state
     votes = [
         {
@@ -102,7 +109,7 @@ def sums(request: Request, number: str) -> HttpResponse:
             "piles": [{"tables": pile.tables, **asdict(pile.sums)} for pile in vote.piles],
             "needed": vote.result.needed if vote.result else None,
             "outcomes": [asdict(one) for one in vote.result.outcomes] if vote.result else [],
-            **_describe_extras(vote),
+            **_build_optional_vote_fields(vote),
         }
         for vote in state.votes
         if vote.ended_at
@@ -116,28 +123,28 @@ def sums(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def wall(request: Request, number: str) -> HttpResponse:
+def show_count_projection(request: Request, number: str) -> HttpResponse:
     """Show the count for a projector; running totals reveal single ballots, so only the hall's staff see them."""
     by = request.viewer
-    file = read(number, by)
+    file = get_election_file_or_404(number, by)
     state, vote = file.state, file.state.running
     context: dict[str, object] = {"file": file, "vote": vote, "tabs": ""}
     if vote is None:
-        context |= {"reports": count.reports(file)[-1:], "elected": plan.elected(file)}
+        context |= {"reports": count.list_vote_reports(file)[-1:], "elected": plan.list_elected_by_post(file)}
     else:
-        inside = (by.can(VERB, file.row.place.path) and gate.has_permission(by, "run", file.row)) or sits_at(
-            request, file
-        )
-        tables = count.progress(file, vote)
-        total = count.sums(file, vote, None if inside else [])
+        inside = (
+            by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
+        ) or has_counting_seat(request, file)
+        tables = count.list_table_progress(file, vote)
+        total = count.compute_vote_totals(file, vote, None if inside else [])
         context |= {
-            "title": reasons.title(state, vote),
+            "title": reasons.format_vote_title(state, vote),
             "inside": inside,
             "tables": tables,
             "counted": sum(one.settled for one in tables),
             "void": total.void,
-            "posts": count.posts(file, vote, total),
-            "disputed": count.disputed(table__election=file.row, table__vote=vote.number).values_list(
+            "posts": count.build_post_results(file, vote, total),
+            "disputed": count.list_disputed_ballots(table__election=file.row, table__vote=vote.number).values_list(
                 "table__order", "number"
             )[:5],
         }
@@ -145,10 +152,10 @@ def wall(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, post=True)
-def mine(request: Request, number: str) -> HttpResponse:
+def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
     by, words = request.viewer, collapse_whitespace(request.GET.get("q", ""))[:60]
-    file = read(number, by)
+    file = get_election_file_or_404(number, by)
     rows = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
     person, state = rows.first(), file.state
     if request.method == "POST" and person is None:
@@ -156,24 +163,28 @@ def mine(request: Request, number: str) -> HttpResponse:
     contests = request.POST.get("do") == "contest"
     form = OwnObjectionForm(request.POST if request.method == "POST" and not contests else None, file=file, viewer=by)
     contest = OwnResultObjectionForm(request.POST if contests else None, file=file, viewer=by, auto_id="contest-%s")
-    sent, send = (contest, contesting.object_to_result) if contests else (form, voters.object_to_list)
+    sent, send = (contest, contesting.object_to_result) if contests else (form, voters.object_to_voter_list)
     if sent.is_valid():
         with refusal_as_form_error(sent):
             send(number=number, person=person, by=by, now=timezone.now(), **sent.cleaned_data)
             messages.success(request, _("记下了。"))
             return redirect(request.get_full_path())
     line = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
-    names = Paginator(register.voters(file, by, words), NAMES_A_PAGE) if line and file.row.listed_on else None
+    names = (
+        Paginator(register.list_visible_voters(file, by, words), NAMES_PER_PAGE)
+        if line and file.row.listed_on
+        else None
+    )
     last = state.objections_until
     may_object = person and last and timezone.localdate() <= last and not state.over
-    may_contest = person and state.counted and not state.cancelled and contesting.may_object(file.row, person)
+    may_contest = person and state.counted and not state.cancelled and contesting.may_object_to_result(file.row, person)
     context = {
         "file": file,
         "contest": contest if may_contest or contests else None,
         "form": form if may_object or form.is_bound else None,
         "person": person,
         "line": line,
-        "box": register.Stations(file).find_voter_box(line) if line and not line.holder else None,
+        "box": register.StationAssigner(file).find_voter_box(line) if line and not line.holder else None,
         "page": names.get_page(request.GET.get("page")) if names else None,
         "words": words,
         "objections": file.row.objections.filter(person=person).select_related("text", "ruling")
@@ -184,6 +195,6 @@ def mine(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def rules(request: Request, code: str) -> HttpResponse:
+def redirect_legacy_rules_page(request: Request, code: str) -> HttpResponse:
     """Redirect the former URL of one kind of election rules to its procedure page."""
     return redirect(reverse("meetings:procedure", args=[code], query=request.GET), permanent=True)

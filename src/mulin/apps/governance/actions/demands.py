@@ -9,7 +9,11 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.governance import queries, rules
-from mulin.apps.governance.actions.registering import open_thread, record, take
+from mulin.apps.governance.actions.registering import (
+    lock_governance_record,
+    open_governance_thread,
+    save_governance_record,
+)
 from mulin.apps.governance.models import Demand, Signature
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -28,10 +32,10 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require
 
-MOST_STARTED = 3
+MAX_OPEN_DEMANDS_PER_PERSON = 3
 
 
-def start(
+def start_meeting_demand(
     *,
     place: Place,
     body: str,
@@ -48,64 +52,69 @@ def start(
     topic = clean_required_line(topic, LONGEST_TITLE, _("请写议题。"))
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return take(Demand, earlier)
-        thread = open_thread(writer, "demand", "联名提议开会", place)
+            return lock_governance_record(Demand, earlier)
+        thread = open_governance_thread(writer, "demand", "联名提议开会", place)
         running = Demand.objects.filter(place=place, state=Demand.State.OPEN)
         same = running.filter(body=body, area=area or place, topic=topic)
         require(not same.exists(), _("这件事已经在联名了，请加到那一份上。"))
         hers = running.filter(signatures__person=person, signatures__first=True)
-        require(hers.count() < MOST_STARTED, _("一个人最多同时发起 %(n)s 份联名。") % {"n": MOST_STARTED})
+        require(
+            hers.count() < MAX_OPEN_DEMANDS_PER_PERSON,
+            _("一个人最多同时发起 %(n)s 份联名。") % {"n": MAX_OPEN_DEMANDS_PER_PERSON},
+        )
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
-        _add(writer, demand, [person], of_age=of_age, first=True)
-        _count(writer, demand, "demand_started")
+        _add_signatures(writer, demand, [person], of_age=of_age, first=True)
+        _recount_and_record(writer, demand, "demand_started")
         idempotency.store_form_token_result(key, thread.number)
     return demand
 
 
-def sign(*, number: str, people: Sequence[Person], by: Viewer, now: datetime, of_age: bool = False) -> int:
+def sign_meeting_demand(
+    *, number: str, people: Sequence[Person], by: Viewer, now: datetime, of_age: bool = False
+) -> int:
     """Add signatures to a demand for a meeting, one's own or from a sheet, and return how many are new."""
     with write_to_register(by=by, now=now) as writer:
-        demand = take(Demand, number)
-        there = set(queries.signers(demand))
+        demand = lock_governance_record(Demand, number)
+        there = set(queries.list_demand_signers(demand))
         new = [one for one in dict.fromkeys(people) if one not in there]
         if new:
-            _add(writer, demand, new, of_age=of_age)
-            _count(writer, demand, "demand_signed")
+            _add_signatures(writer, demand, new, of_age=of_age)
+            _recount_and_record(writer, demand, "demand_signed")
     return len(new)
 
 
-def withdraw(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
+def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
     """Remove a signature from an open demand, notifying the signer if somebody else removed it."""
     with write_to_register(by=by, now=now) as writer:
-        demand = take(Demand, number)
-        _need_open(demand, by, [person])
+        demand = lock_governance_record(Demand, number)
+        _require_editable_demand(demand, by, [person])
         gone, _tables = demand.signatures.filter(person=person).delete()
         require(gone, _("名单上没有这一位。"))
-        _count(writer, demand, "demand_withdrawn")
+        _recount_and_record(writer, demand, "demand_withdrawn")
         if str(person.uuid) != by.person:
-            _tell(demand, [person], "您的联名撤回了。不是您的意思，可以再签。", now)
+            _notify_about_demand(demand, [person], "您的联名撤回了。不是您的意思，可以再签。", now)
 
 
-def stop(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
+def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
     """Stop an abusive demand and erase its topic; only the sub-district office may, as it addresses the committee."""
     with write_to_register(by=by, now=now) as writer:
-        demand = take(Demand, number)
+        demand = lock_governance_record(Demand, number)
         require_permission_at(by, "office.see", demand.place.path)
-        _need_open(demand, by, [])
+        _require_editable_demand(demand, by, [])
         demand.reason = clean_required_line(reason, 200, _("请写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
-        _tell(demand, queries.signers(demand), f"街道停止了联名：{demand.reason}", now)
+        _notify_about_demand(demand, queries.list_demand_signers(demand), f"街道停止了联名：{demand.reason}", now)
         demand.state, demand.topic = Demand.State.CLOSED, ""
-        record(writer, demand, "demand_stopped", demand.state)
+        save_governance_record(writer, demand, "demand_stopped", demand.state)
 
 
-def convene(*, number: str, by: Viewer, now: datetime) -> Meeting:
+def convene_demanded_meeting(*, number: str, by: Viewer, now: datetime) -> Meeting:
     """Return the meeting for a successful demand, creating one if none of the demanded kind exists."""
     with write_to_register(by=by, now=now):
-        demand = take(Demand, number)
+        demand = lock_governance_record(Demand, number)
         require_permission_at(by, "meeting.call", demand.place.path)
         require(demand.state == Demand.State.REACHED, _("联名的人数还不够。"))
-        if there := queries.demanded_meetings(number, demand.body).first():
+        if there := queries.list_demanded_meetings(number, demand.body).first():
             return there
         committee = Group.objects.filter(kind=GroupKind.COMMITTEE, place=demand.place, ended_on=None).first()
         meeting = meetings.create_meeting(
@@ -115,24 +124,26 @@ def convene(*, number: str, by: Viewer, now: datetime) -> Meeting:
     return meeting
 
 
-def concerned(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
+def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
     """Yield the signers of the demands on a meeting's agenda, who are notified of its date and result."""
     for demand in Demand.objects.filter(thread__number__in=topics.numbers):
-        yield from (audience.Recipient(direct.build_person_addressee(one)) for one in queries.signers(demand))
+        yield from (
+            audience.Recipient(direct.build_person_addressee(one)) for one in queries.list_demand_signers(demand)
+        )
 
 
-def _need_open(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
+def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
     if any(str(one.uuid) != by.person for one in people):
         require_permission_at(by, "voice.record", demand.place.path)
     require(demand.state == Demand.State.OPEN, _("这份联名已经结束，不能再改。"))
 
 
-def _add(
+def _add_signatures(
     writer: RegisterWriter, demand: Demand, people: Sequence[Person], *, of_age: bool, first: bool = False
 ) -> None:
-    _need_open(demand, writer.by, people)
+    _require_editable_demand(demand, writer.by, people)
     day = to_local_date(writer.now)
-    members = queries.representatives(demand.place, day)
+    members = queries.list_representatives(demand.place, day)
     for person in people:
         require_eligible_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
         require(
@@ -144,21 +155,23 @@ def _add(
     )
 
 
-def _count(writer: RegisterWriter, demand: Demand, verb: str) -> None:
+def _recount_and_record(writer: RegisterWriter, demand: Demand, verb: str) -> None:
     day = to_local_date(writer.now)
-    demand.counts = [asdict(one) for one in queries.support(demand, day)]
+    demand.counts = [asdict(one) for one in queries.count_demand_support(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
         demand.state, demand.topic = Demand.State.CLOSED, ""
     elif any(not one.missing for one in demand.support):
         demand.state, demand.due_on, verb = Demand.State.REACHED, day + rules.CALL_WITHIN, "demand_reached"
-    record(writer, demand, verb, demand.state)
+    save_governance_record(writer, demand, verb, demand.state)
     if demand.state == Demand.State.REACHED:
-        convene(number=demand.thread.number, by=SYSTEM, now=writer.now)
-        _tell(demand, queries.signers(demand), "人数够了，定了开会的日子再告诉您。", writer.now)
+        convene_demanded_meeting(number=demand.thread.number, by=SYSTEM, now=writer.now)
+        _notify_about_demand(
+            demand, queries.list_demand_signers(demand), "人数够了，定了开会的日子再告诉您。", writer.now
+        )
 
 
-def _tell(demand: Demand, people: Iterable[Person], news: str, now: datetime) -> None:
+def _notify_about_demand(demand: Demand, people: Iterable[Person], news: str, now: datetime) -> None:
     text = f"提议开会商量“{audience.shorten_title(demand.topic)}”：{news}"
     recipients = [audience.Recipient(direct.build_person_addressee(one)) for one in people]
     audience.notify_recipients(recipients, about=demand.thread.number, text=text, now=now)

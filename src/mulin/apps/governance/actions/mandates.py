@@ -32,7 +32,7 @@ from mulin.core.refusals import require
 _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 
-def _ground(text: str, place: Place, starts_on: date) -> str:
+def _clean_mandate_source(text: str, place: Place, starts_on: date) -> str:
     """Validate a mandate's source: free text for a paper record, or a resolution of this community's assembly."""
     written = _NUMBER.search(typed.normalize_input(text))
     if written is None:
@@ -47,7 +47,7 @@ def _ground(text: str, place: Place, starts_on: date) -> str:
     return number
 
 
-def grant(
+def record_mandate(
     *,
     place: Place,
     subjects: Sequence[str],
@@ -67,38 +67,38 @@ def grant(
     mandate = Mandate(
         place=place,
         subjects=sorted(subjects),
-        record=_ground(record, place, starts_on),
+        record=_clean_mandate_source(record, place, starts_on),
         starts_on=starts_on,
         ends_on=ends_on,
     )
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return registering.take(Mandate, earlier)
-        mandate.thread = registering.open_thread(writer, "mandate", "给代表会议的授权", place)
-        registering.record(writer, mandate, "mandate_given", "open")
-        _refresh(place, by, now)
+            return registering.lock_governance_record(Mandate, earlier)
+        mandate.thread = registering.open_governance_thread(writer, "mandate", "给代表会议的授权", place)
+        registering.save_governance_record(writer, mandate, "mandate_given", "open")
+        _refresh_item_mandates(place, by, now)
         idempotency.store_form_token_result(key, mandate.thread.number)
     return mandate
 
 
-def end(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
+def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
     """End a mandate, removing it from agenda items that are still undecided."""
     with write_to_register(by=by, now=now) as writer:
-        mandate = registering.take(Mandate, number)
+        mandate = registering.lock_governance_record(Mandate, number)
         require_permission_at(by, "meeting.call", mandate.place.path)
         if not mandate.ended_why:
             mandate.ended_why = clean_required_line(reason, 200, _("请写原因。"))
-            registering.record(writer, mandate, "mandate_ended", "closed")
-            _refresh(mandate.place, by, now)
+            registering.save_governance_record(writer, mandate, "mandate_ended", "closed")
+            _refresh_item_mandates(mandate.place, by, now)
 
 
-def on_revoked(event: ResolutionRevoked) -> None:
+def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """End the mandates that a revoked resolution had given."""
     for number in Mandate.objects.filter(record=event.number).values_list("thread__number", flat=True):
-        end(number=number, reason="授权的决议撤销了", by=SYSTEM, now=event.at)
+        end_mandate(number=number, reason="授权的决议撤销了", by=SYSTEM, now=event.at)
 
 
-def _covering(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
+def _find_covering_mandate(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
     if meeting.kind != Meeting.Kind.DELEGATES:
         return None
     day = to_local_date(meeting.starts_at or now)
@@ -106,7 +106,7 @@ def _covering(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
     return next((one for one in rows.order_by("-ends_on", "pk") if subject in one.subjects), None)
 
 
-def classify(
+def classify_item_with_mandate(
     *,
     number: str,
     order: int,
@@ -120,7 +120,7 @@ def classify(
     """Set an agenda item's subject and the party organisation's prior discussion, attaching any valid mandate."""
     with write_to_register(by=by, now=now):
         with meeting_transaction(number, by=by, now=now) as held:
-            mandate = _covering(held.meeting, subject, now)
+            mandate = _find_covering_mandate(held.meeting, subject, now)
         conditions.classify_agenda_item(
             number=number,
             order=order,
@@ -135,14 +135,14 @@ def classify(
         )
 
 
-def _refresh(place: Place, by: Viewer, now: datetime) -> None:
+def _refresh_item_mandates(place: Place, by: Viewer, now: datetime) -> None:
     """Look up the mandate again for every undecided agenda item of the representatives' meetings."""
     meetings = Meeting.objects.filter(place=place, kind=Meeting.Kind.DELEGATES).order_by("pk")
     for meeting in meetings.exclude(state__in=[*queries.HELD_STATES, Meeting.State.CANCELLED]):
         for order, item in queries.load_meeting_state(meeting).items.items():
-            mandate = _covering(meeting, item.subject, now)
+            mandate = _find_covering_mandate(meeting, item.subject, now)
             if not item.disposition and item.mandate != (mandate.thread.number if mandate else ""):
-                classify(
+                classify_item_with_mandate(
                     number=meeting.thread.number,
                     order=order,
                     subject=item.subject,

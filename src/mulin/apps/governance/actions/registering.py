@@ -14,7 +14,7 @@ from mulin.core.records.writing import RegisterWriter
 Row = TypeVar("Row", bound=Registered)
 
 
-def open_thread(writer: RegisterWriter, kind: str, title: str, place: Place) -> Thread:
+def open_governance_thread(writer: RegisterWriter, kind: str, title: str, place: Place) -> Thread:
     """Open a public thread in a community for a demand, mandate or appraisal."""
     year = to_local_date(writer.now).year
     return writer.open_thread(
@@ -22,12 +22,12 @@ def open_thread(writer: RegisterWriter, kind: str, title: str, place: Place) -> 
     )
 
 
-def take(model: type[Row], number: str) -> Row:
+def lock_governance_record(model: type[Row], number: str) -> Row:
     """Return the row with this register number, locked until the transaction ends, or raise 404."""
     return lock_row_or_404(model, "thread", "place", thread__number=number)
 
 
-def record(writer: RegisterWriter, row: Registered, verb: str, state: str) -> None:
+def save_governance_record(writer: RegisterWriter, row: Registered, verb: str, state: str) -> None:
     """Save a row, write its facts as a register entry and update its thread's state."""
     row.save()
     writer.add_entry(row.thread, verb, row.facts())

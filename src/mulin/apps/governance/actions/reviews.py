@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.governance.actions.registering import open_thread, record
+from mulin.apps.governance.actions.registering import open_governance_thread, save_governance_record
 from mulin.apps.governance.models import Rating, Review
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import end_group_membership, end_office
@@ -29,7 +29,7 @@ class EndsOffice(Refusal):
     """A refusal raised when the votes would end an office and nobody has confirmed the count."""
 
 
-def rate(
+def record_committee_ratings(
     *, number: str, votes: Mapping[Listed, Votes], by: Viewer, now: datetime, confirmed: bool = False, key: str = ""
 ) -> None:
     """Record or correct the appraisal votes for every committee member on the meeting's list."""
@@ -38,7 +38,7 @@ def rate(
             return
         meeting = held.meeting
         day = to_local_date(meeting.starts_at or now)
-        review = _review(held, day)
+        review = _get_or_create_editable_review(held, day)
         require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("每一位成员都要评。"))
         recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
         review.ratings.all().delete()
@@ -50,18 +50,18 @@ def rate(
                 _("%(name)s 的票加起来要在 1 到 %(n)s 之间，请重新清点。") % facts,
             )
             rating = Rating(review=review, person=line.person, name=line.name, fit=fit, fair=fair, unfit=unfit)
-            rating.dismissed = rating.grade == "unfit" and _unfit_before(review, member)
+            rating.dismissed = rating.grade == "unfit" and _was_unfit_last_time(review, member)
             if rating.dismissed and not confirmed:
                 raise EndsOffice(_("%(name)s 连续两次不称职，记下以后职务终止，不能再改。请再核对票数。") % facts)
             rating.save()
             if rating.dismissed:
-                _dismiss(review, member, day, now)
-        record(held.writer, review, "committee_rated", "closed")
+                _dismiss_committee_member(review, member, day, now)
+        save_governance_record(held.writer, review, "committee_rated", "closed")
         rated = [audience.Recipient(direct.build_person_addressee(line.person)) for line in votes if line.person]
         audience.notify_recipients(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
 
 
-def _review(held: MeetingTransaction, day: date) -> Review:
+def _get_or_create_editable_review(held: MeetingTransaction, day: date) -> Review:
     """Return a meeting's committee appraisal, creating it if needed, and refuse if it can no longer be changed."""
     meeting, state = held.meeting, held.state
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
@@ -78,14 +78,14 @@ def _review(held: MeetingTransaction, day: date) -> Review:
     lost = rules.describe_missing_quorum(state.procedure, state, at)
     require(not lost, lost)
     return Review.objects.create(
-        thread=open_thread(held.writer, "rating", "民主评议结果", meeting.place),
+        thread=open_governance_thread(held.writer, "rating", "民主评议结果", meeting.place),
         place=meeting.place,
         meeting=meeting,
         present=rules.compute_headcount_at(state.procedure, state, at).counted,
     )
 
 
-def _unfit_before(review: Review, member: ServingMember) -> bool:
+def _was_unfit_last_time(review: Review, member: ServingMember) -> bool:
     earlier = (
         Review.objects.filter(place=review.place).exclude(pk=review.pk).order_by("meeting__starts_at", "pk").last()
     )
@@ -93,7 +93,7 @@ def _unfit_before(review: Review, member: ServingMember) -> bool:
     return any(member.is_same_person(one.person_id, one.name) and one.grade == "unfit" for one in ratings)
 
 
-def _dismiss(review: Review, member: ServingMember, day: date, now: datetime) -> None:
+def _dismiss_committee_member(review: Review, member: ServingMember, day: date, now: datetime) -> None:
     """End a member's committee offices and membership, and notify the sub-district office of the vacancy."""
     where = {
         "group__kind": GroupKind.COMMITTEE,

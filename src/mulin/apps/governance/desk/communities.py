@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.governance import queries
-from mulin.apps.governance.desk.access import VERBS, link_public_page
+from mulin.apps.governance.desk.access import STAFF_PERMISSIONS, build_public_page_link
 from mulin.apps.governance.models import Demand, Registered
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -71,16 +71,16 @@ class RegularRow(NamedTuple):
     due: date
 
 
-def link_community(place: Place) -> Link:
+def build_community_link(place: Place) -> Link:
     """Return the link to a community's self-government page."""
     return Link(place.title, reverse("governance:community", args=[place.code]))
 
 
-def build_subject(place: Place, provisions: Sequence[Provision] = ()) -> ActionSubject:
+def build_community_subject(place: Place, provisions: Sequence[Provision] = ()) -> ActionSubject:
     """Return a community's self-government page as the subject of an action page."""
     return ActionSubject(
         title=place.title,
-        url=link_community(place).href,
+        url=build_community_link(place).href,
         number=place.title,
         parent=Link(TITLE, reverse("governance:overview")),
         facts="governance/grounds.html" if provisions else "",
@@ -88,7 +88,7 @@ def build_subject(place: Place, provisions: Sequence[Provision] = ()) -> ActionS
     )
 
 
-def build_record(
+def build_governance_record_page(
     request: Request, row: Registered, title: Text, name: str, context: Mapping[str, Any], *, default_post: str = ""
 ) -> Record:
     """Return the staff page of a demand, mandate or appraisal; `name` is the prefix of its two templates."""
@@ -96,7 +96,7 @@ def build_record(
         title=title,
         url=request.path,
         number=row.thread.number,
-        parent=link_community(row.place),
+        parent=build_community_link(row.place),
         template=f"governance/{name}_record.html",
         facts=f"governance/{name}_facts.html",
         context=lambda: {**context, "history": build_thread_timeline(row.thread, HEADINGS)},
@@ -104,7 +104,7 @@ def build_record(
     )
 
 
-def build_status_cell(row: Demand) -> Cell:
+def build_demand_status_cell(row: Demand) -> Cell:
     """Build the table cell that shows a demand's state."""
     text, style = DEMAND_STATUS[row.state]
     return Cell(text, style=style)
@@ -120,17 +120,17 @@ def _build_support_cell(row: Demand) -> Cell:
     )
 
 
-def _list_regular(places: QuerySet[Place], today: date) -> dict[str, Any]:
+def _build_regular_meetings_listing(places: QuerySet[Place], today: date) -> dict[str, Any]:
     rows = [
         RegularRow(place, one.procedure.name, one.procedure.every_months, one.last, one.due)
-        for place, found in queries.regular(places, today)
+        for place, found in queries.list_regular_meetings(places, today)
         for one in found
     ]
     return {
         "rows": sorted(rows, key=lambda row: row.due),
         "filters": [SearchFilter(_("会议或社区"), ["name", "place__name"], storable=True)],
         "columns": [
-            Column(_("例会"), lambda row: Cell(row.name, href=link_community(row.place).href), sort="name"),
+            Column(_("例会"), lambda row: Cell(row.name, href=build_community_link(row.place).href), sort="name"),
             Column(_("社区"), lambda row: row.place.title, sort="place__path"),
             Column(_("周期"), lambda row: _("每 %(n)s 个月至少一次") % {"n": row.months}),
             Column(_("上次召开"), lambda row: row.last or Cell(_("暂无记录"), style="soft", value=""), sort="last"),
@@ -144,7 +144,7 @@ def _build_demand_cell(row: Demand) -> Cell:
     return Cell(row.topic or number, href=reverse("governance:demand", args=[number]), note=number)
 
 
-def _list_demands(rows: QuerySet[Demand]) -> dict[str, Any]:
+def _build_demands_listing(rows: QuerySet[Demand]) -> dict[str, Any]:
     return {
         "rows": rows.select_related("thread", "place").order_by("-pk"),
         "filters": [
@@ -154,7 +154,7 @@ def _list_demands(rows: QuerySet[Demand]) -> dict[str, Any]:
         "columns": [
             Column(_("议题"), _build_demand_cell),
             Column(_("编号"), "thread__number", shown=False),
-            Column(_("状态"), build_status_cell, sort="state"),
+            Column(_("状态"), build_demand_status_cell, sort="state"),
             Column(_("签名数"), _build_support_cell),
             Column(_("会议类别"), lambda row: row.get_body_display(), sort="body"),
             Column(_("社区"), lambda row: row.place.title, sort="place__path"),
@@ -163,16 +163,18 @@ def _list_demands(rows: QuerySet[Demand]) -> dict[str, Any]:
     }
 
 
-def serve_overview(request: Request) -> HttpResponse:
+def serve_governance_staff_overview(request: Request) -> HttpResponse:
     """List the regular meetings of the viewer's communities, or with `?list=demands` their demands."""
     viewer = request.viewer
-    paths = {grant.path for grant in viewer.grants if grant.verb in VERBS}
+    paths = {grant.path for grant in viewer.grants if grant.verb in STAFF_PERMISSIONS}
     places = gate.filter_visible(list_communities(), viewer, "list").filter(
         reduce(or_, (Q(path__startswith=one) for one in paths))
     )
     demands = gate.filter_visible(Demand.objects.filter(place__in=places).exclude(topic="", reason=""), viewer, "list")
     parts = (
-        _list_demands(demands) if request.GET.get("list") == "demands" else _list_regular(places, timezone.localdate())
+        _build_demands_listing(demands)
+        if request.GET.get("list") == "demands"
+        else _build_regular_meetings_listing(places, timezone.localdate())
     )
     own = places[0] if len(places) == 1 else None
     if own is None:
@@ -181,21 +183,21 @@ def serve_overview(request: Request) -> HttpResponse:
     listing = Listing(
         title=TITLE,
         views=[ListTab(_("例会")), ListTab(_("联名"), "?list=demands", demands.count())],
-        primary=_link_start(own) if own and viewer.can("voice.record", own.path) else "",
-        links=[Link(_("授权与评议"), link_community(own).href, "scale")] if own else [],
+        primary=_build_start_demand_link(own) if own and viewer.can("voice.record", own.path) else "",
+        links=[Link(_("授权与评议"), build_community_link(own).href, "scale")] if own else [],
         export=Export(NOBODY),
         **parts,
     )
     return serve_list(request, listing)
 
 
-def _link_start(place: Place) -> Link:
+def _build_start_demand_link(place: Place) -> Link:
     return Link(_("登记联名"), reverse("governance:start", args=[place.code]), "plus")
 
 
-def show_community(request: Request, place: Place, context: Mapping[str, Any]) -> HttpResponse:
+def serve_community_staff_page(request: Request, place: Place, context: Mapping[str, Any]) -> HttpResponse:
     """Show a community's regular meetings, demands, mandates and appraisals to staff, using the public `context`."""
-    viewer, links = request.viewer, [link_public_page(request)]
+    viewer, links = request.viewer, [build_public_page_link(request)]
     may_call = viewer.can("meeting.call", place.path)
     if may_call:
         links.append(Link(_("登记授权"), reverse("governance:grant", args=[place.code]), "scale"))
@@ -213,8 +215,8 @@ def show_community(request: Request, place: Place, context: Mapping[str, Any]) -
             **context,
             "may_call": may_call,
             "regular": [(one, build_due_cell(one.due, context["today"])) for one in context["regular"]],
-            "demands": [(one, build_status_cell(one)) for one in context["page"]],
+            "demands": [(one, build_demand_status_cell(one)) for one in context["page"]],
         },
     )
-    start = _link_start(place) if viewer.can("voice.record", place.path) else ""
+    start = _build_start_demand_link(place) if viewer.can("voice.record", place.path) else ""
     return serve_record(request, record, next_step=start, links=links)

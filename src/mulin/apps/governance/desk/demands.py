@@ -14,9 +14,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.governance.actions import demands
-from mulin.apps.governance.desk.access import link_public_page
-from mulin.apps.governance.desk.communities import build_record, build_status_cell
-from mulin.apps.governance.forms import ReasonForm, SheetForm, SignForm, WhoForm
+from mulin.apps.governance.desk.access import build_public_page_link
+from mulin.apps.governance.desk.communities import build_demand_status_cell, build_governance_record_page
+from mulin.apps.governance.forms import ReasonForm, ResidentLookupForm, SignatureSheetForm, SignForm
 from mulin.apps.governance.models import Demand
 from mulin.core import gate
 from mulin.core.access import person_lookup
@@ -28,11 +28,16 @@ from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
 from mulin.core.workbench import Action, Link, build_due_cell, serve_record
 
-VERBS = {"sheet": "voice.record", "strike": "voice.record", "stop": "office.see", "convene": "meeting.call"}
+ACTION_PERMISSIONS = {
+    "sheet": "voice.record",
+    "strike": "voice.record",
+    "stop": "office.see",
+    "convene": "meeting.call",
+}
 
 
 @contextmanager
-def asking_for_age(form: forms.Form) -> Iterator[None]:
+def reveal_age_checkbox_on_doubt(form: forms.Form) -> Iterator[None]:
     """Reveal a form's "age verified" checkbox if the block raises `AgeUnclear`."""
     try:
         yield
@@ -41,14 +46,14 @@ def asking_for_age(form: forms.Form) -> Iterator[None]:
         raise
 
 
-def find_herself(viewer: Viewer) -> Person:
+def get_viewer_person_or_404(viewer: Viewer) -> Person:
     """Return the viewer's own resident record, or raise 404 if there is none."""
     if not viewer.person:
         raise Http404
     return gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=viewer.person)
 
 
-def _read_sheet(text: str, viewer: Viewer) -> list[Person]:
+def _parse_signature_sheet(text: str, viewer: Viewer) -> list[Person]:
     """Return the people on a typed signature sheet, or refuse the whole sheet, naming every unclear line."""
     people, doubts = [], []
     for line in filter(
@@ -66,7 +71,7 @@ def _read_sheet(text: str, viewer: Viewer) -> list[Person]:
     return people
 
 
-def build_own_actions(row: Demand, by: Viewer, *, signed: bool) -> dict[str, Action]:
+def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dict[str, Action]:
     """Return the actions to sign a demand and to withdraw, for a viewer who is a resident."""
     if not by.person:
         return {}
@@ -74,14 +79,14 @@ def build_own_actions(row: Demand, by: Viewer, *, signed: bool) -> dict[str, Act
     is_open, note = row.state == Demand.State.OPEN, _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
     def sign(form: SignForm) -> None:
-        with asking_for_age(form):
-            demands.sign(people=[find_herself(by)], **form.cleaned_data, **how)
+        with reveal_age_checkbox_on_doubt(form):
+            demands.sign_meeting_demand(people=[get_viewer_person_or_404(by)], **form.cleaned_data, **how)
 
     return {
         "sign": Action(_("本人参加联名"), sign, SignForm, offered=is_open and not signed, note=note, icon="user-round"),
         "withdraw": Action(
             _("撤回本人签名"),
-            lambda _form: demands.withdraw(person=find_herself(by), **how),
+            lambda _form: demands.withdraw_demand_signature(person=get_viewer_person_or_404(by), **how),
             offered=is_open and signed,
             note=_("联名人数会重新计算。"),
             icon="undo-2",
@@ -93,10 +98,10 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
     by, is_open = request.viewer, row.state == Demand.State.OPEN
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
 
-    def enter_sheet(form: SheetForm) -> None:
-        people = _read_sheet(form.cleaned_data["names"], by)
-        with asking_for_age(form):
-            new = demands.sign(people=people, of_age=form.cleaned_data["of_age"], **how)
+    def enter_sheet(form: SignatureSheetForm) -> None:
+        people = _parse_signature_sheet(form.cleaned_data["names"], by)
+        with reveal_age_checkbox_on_doubt(form):
+            new = demands.sign_meeting_demand(people=people, of_age=form.cleaned_data["of_age"], **how)
         said = _("新登记 %(new)s 位，重复的 %(again)s 位未计入。")
         messages.success(request, said % {"new": new, "again": len(people) - new})
 
@@ -104,7 +109,7 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
         "sheet": Action(
             _("登记签名"),
             enter_sheet,
-            SheetForm,
+            SignatureSheetForm,
             offered=is_open,
             note=_("只公开人数。达到法定人数以后，必须安排会议。"),
             success="",
@@ -112,15 +117,17 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
         ),
         "strike": Action(
             _("代本人撤回签名"),
-            lambda form: demands.withdraw(person=person_lookup.resolve_person_field(form, "who", by), **how),
-            WhoForm,
+            lambda form: demands.withdraw_demand_signature(
+                person=person_lookup.resolve_person_field(form, "who", by), **how
+            ),
+            ResidentLookupForm,
             offered=is_open,
             note=_("联名人数会重新计算。"),
             icon="undo-2",
         ),
         "stop": Action(
             _("停止联名"),
-            lambda form: demands.stop(**form.cleaned_data, **how),
+            lambda form: demands.stop_meeting_demand(**form.cleaned_data, **how),
             ReasonForm,
             offered=is_open,
             note=_("只用于内容侵害他人的联名。议题会被删除，理由会公开，不能恢复。"),
@@ -128,19 +135,21 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
         ),
         "convene": Action(
             _("安排会议"),
-            lambda _form: reverse("meetings:keep", args=[demands.convene(**how).thread.number]),
+            lambda _form: reverse("meetings:keep", args=[demands.convene_demanded_meeting(**how).thread.number]),
             offered=row.state == Demand.State.REACHED,
             note=_("联名的议题会列入会议议程。下一步确定时间和地点。"),
             success="",
             icon="calendar-days",
         ),
     }
-    return {name: action for name, action in found.items() if by.can(VERBS[name], row.place.path)}
+    return {name: action for name, action in found.items() if by.can(ACTION_PERMISSIONS[name], row.place.path)}
 
 
-def show_demand(request: Request, row: Demand, own: Mapping[str, Action], context: Mapping[str, Any]) -> HttpResponse:
+def serve_demand_staff_page(
+    request: Request, row: Demand, own: Mapping[str, Action], context: Mapping[str, Any]
+) -> HttpResponse:
     """Show a demand to staff, or serve the requested action; `context` is that of the public page."""
-    found, links = {**_build_staff_actions(request, row), **own}, [link_public_page(request)]
+    found, links = {**_build_staff_actions(request, row), **own}, [build_public_page_link(request)]
     meeting = context["meeting"]
     waits = row.state == Demand.State.REACHED and (meeting is None or meeting.state in {"wanted", "inquorate"})
     step: str | Link = "convene" if waits else "sheet"
@@ -148,8 +157,8 @@ def show_demand(request: Request, row: Demand, own: Mapping[str, Action], contex
         links.append(Link(_("打印联名表"), reverse("governance:demand_pdf", args=[row.thread.number]), "printer"))
     elif meeting and not waits and "convene" in found:
         step = Link(_("会议详情"), reverse("meetings:keep", args=[meeting.thread.number]), "calendar-days")
-    status = build_status_cell(row)
+    status = build_demand_status_cell(row)
     due = build_due_cell(row.due_on if waits else None, timezone.localdate())
     more = {"status": status, "due": due, "waits": waits, "may_call": "convene" in found}
-    record = build_record(request, row, row.topic or str(status.text), "demand", {**context, **more})
+    record = build_governance_record_page(request, row, row.topic or str(status.text), "demand", {**context, **more})
     return serve_record(request, record, found, next_step=step, links=links)

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from mulin.apps.governance import queries
 from mulin.apps.governance.desk.access import wants_staff_page
-from mulin.apps.governance.desk.communities import serve_overview, show_community
+from mulin.apps.governance.desk.communities import serve_community_staff_page, serve_governance_staff_overview
 from mulin.apps.governance.models import Demand, Mandate, Review
 from mulin.core import gate
 from mulin.core.groups.models import Group, GroupKind
@@ -20,25 +20,25 @@ from mulin.core.places.queries import list_communities
 from mulin.core.records.days import to_local_date
 
 
-def community_of(request: Request, code: str) -> Place:
+def get_community_or_404(request: Request, code: str) -> Place:
     """Return the community or village with this code."""
     return gate.get_visible_or_404(list_communities(), request.viewer, "read", code=code)
 
 
 @declare_page_access(everybody=True)
-def overview(request: Request) -> HttpResponse:
+def show_governance_overview(request: Request) -> HttpResponse:
     """List every community with the statutory meetings that are due."""
     if wants_staff_page(request):
-        return serve_overview(request)
+        return serve_governance_staff_overview(request)
     today = to_local_date(timezone.now())
-    rows = list(queries.regular(gate.filter_visible(list_communities(), request.viewer, "list"), today))
+    rows = list(queries.list_regular_meetings(gate.filter_visible(list_communities(), request.viewer, "list"), today))
     return render(request, "governance/overview.html", {"rows": rows, "today": today})
 
 
 @declare_page_access(everybody=True)
-def community(request: Request, code: str) -> HttpResponse:
+def show_community_governance(request: Request, code: str) -> HttpResponse:
     """Show one community's demands, regular meetings, mandates and appraisals."""
-    place, viewer, today = community_of(request, code), request.viewer, to_local_date(timezone.now())
+    place, viewer, today = get_community_or_404(request, code), request.viewer, to_local_date(timezone.now())
     demands, mandates, reviews = (
         gate.filter_visible(model.objects.filter(place=place), viewer, "list").select_related("thread").order_by("-pk")
         for model in (Demand, Mandate, Review)
@@ -47,7 +47,7 @@ def community(request: Request, code: str) -> HttpResponse:
     context = {
         "place": place,
         "today": today,
-        "regular": dict(queries.regular(list_communities().filter(pk=place.pk), today))[place],
+        "regular": dict(queries.list_regular_meetings(list_communities().filter(pk=place.pk), today))[place],
         "page": Paginator(demands.filter(~Q(topic="") | ~Q(reason="")), 10).get_page(request.GET.get("page")),
         "mandates": mandates,
         "reviews": reviews,
@@ -55,5 +55,5 @@ def community(request: Request, code: str) -> HttpResponse:
         "may_start": not viewer.ref or viewer.person or viewer.can("voice.record", place.path),
     }
     if wants_staff_page(request, place):
-        return show_community(request, place, context)
+        return serve_community_staff_page(request, place, context)
     return render(request, "governance/community.html", context)

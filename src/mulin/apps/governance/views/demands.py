@@ -14,11 +14,16 @@ from django.utils.translation import gettext as _
 from mulin.apps.governance import paper, queries, rules
 from mulin.apps.governance.actions import demands
 from mulin.apps.governance.desk.access import wants_staff_page
-from mulin.apps.governance.desk.communities import build_subject
-from mulin.apps.governance.desk.demands import asking_for_age, build_own_actions, find_herself, show_demand
+from mulin.apps.governance.desk.communities import build_community_subject
+from mulin.apps.governance.desk.demands import (
+    build_own_signature_actions,
+    get_viewer_person_or_404,
+    reveal_age_checkbox_on_doubt,
+    serve_demand_staff_page,
+)
 from mulin.apps.governance.forms import DemandForm
 from mulin.apps.governance.models import Demand
-from mulin.apps.governance.views.communities import community_of
+from mulin.apps.governance.views.communities import get_community_or_404
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.exports import NOBODY
@@ -31,30 +36,32 @@ from mulin.core.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, serve_action
 
 
-def _demand_of(request: Request, number: str) -> Demand:
+def _get_demand_or_404(request: Request, number: str) -> Demand:
     return gate.get_visible_or_404(
         Demand.objects.select_related("thread", "place", "area"), request.viewer, "read", thread__number=number
     )
 
 
 @declare_page_access(signed_in=True, post=True)
-def start(request: Request, code: str) -> HttpResponse:
+def submit_new_demand(request: Request, code: str) -> HttpResponse:
     """Show and process the form that starts a demand for a meeting."""
-    place, by = community_of(request, code), request.viewer
+    place, by = get_community_or_404(request, code), request.viewer
     worker = by.can("voice.record", place.path)
-    herself = None if worker else find_herself(by)
+    herself = None if worker else get_viewer_person_or_404(by)
     build_form = partial(DemandForm, place=place, worker=worker)
 
     def begin(form: DemandForm) -> str:
         data = {name: value for name, value in form.cleaned_data.items() if name != "who"}
-        with asking_for_age(form):
+        with reveal_age_checkbox_on_doubt(form):
             person = herself or person_lookup.resolve_person_field(form, "who", by)
-            made = demands.start(place=place, person=person, by=by, now=timezone.now(), **data)
+            made = demands.start_meeting_demand(place=place, person=person, by=by, now=timezone.now(), **data)
         return reverse("governance:demand", args=[made.thread.number])
 
     if worker:
         note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
-        return serve_action(request, build_subject(place), Action(_("登记联名"), begin, build_form, note=note))
+        return serve_action(
+            request, build_community_subject(place), Action(_("登记联名"), begin, build_form, note=note)
+        )
     form = build_form(request.POST or None)
     if form.is_valid():
         with refusal_as_form_error(form):
@@ -65,9 +72,9 @@ def start(request: Request, code: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True, post=True)
-def demand(request: Request, number: str) -> HttpResponse:
+def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     """Show how many have signed a demand and how many more are needed, and let a resident sign or withdraw."""
-    row, by, what = _demand_of(request, number), request.viewer, request.POST.get("do", "")
+    row, by, what = _get_demand_or_404(request, number), request.viewer, request.POST.get("do", "")
     signatures = gate.filter_visible(row.signatures.all(), by, "list").select_related("person__place").order_by("pk")
     people = list(dict.fromkeys(one.person for one in signatures if one.person))
     procedure = get_procedure_in_force(row.procedure, to_local_date(row.thread.changed_at), row.place.path)
@@ -75,13 +82,13 @@ def demand(request: Request, number: str) -> HttpResponse:
     context = {
         "demand": row,
         "signed": signed,
-        "meeting": queries.demanded_meetings(number, row.body).select_related("thread").first(),
+        "meeting": queries.list_demanded_meetings(number, row.body).select_related("thread").first(),
         "figures": [one for one in list_procedure_figures(procedure) if one.name.startswith("demand_")],
         "provisions": rules.DEMANDS,
     }
-    own = build_own_actions(row, by, signed=signed)
+    own = build_own_signature_actions(row, by, signed=signed)
     if wants_staff_page(request, row.place):
-        return show_demand(request, row, own, context | {"people": people})
+        return serve_demand_staff_page(request, row, own, context | {"people": people})
     if request.method == "POST" and what not in own:
         raise Http404
     forms = {name: one.form(request.POST) if name == what else one.form() for name, one in own.items()}
@@ -95,12 +102,15 @@ def demand(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def sheet(request: Request, number: str) -> HttpResponse:
+def download_signature_sheet(request: Request, number: str) -> HttpResponse:
     """Return a demand's blank signature sheet as PDF."""
-    row, link = _demand_of(request, number), request.build_absolute_uri(reverse("governance:demand", args=[number]))
+    row, link = (
+        _get_demand_or_404(request, number),
+        request.build_absolute_uri(reverse("governance:demand", args=[number])),
+    )
     return render_pdf_response(
         "record",
-        paper.signatures(row, to_local_date(timezone.now()), link),
+        paper.build_signature_sheet(row, to_local_date(timezone.now()), link),
         file=number,
         place_path=row.place.path,
         discloses=NOBODY,

@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance import paper, rules
 from mulin.apps.governance.actions import reviews
-from mulin.apps.governance.desk.access import link_public_page, wants_staff_page
-from mulin.apps.governance.desk.communities import build_record
-from mulin.apps.governance.forms import VotesForm
+from mulin.apps.governance.desk.access import build_public_page_link, wants_staff_page
+from mulin.apps.governance.desk.communities import build_governance_record_page
+from mulin.apps.governance.forms import CommitteeVotesForm
 from mulin.apps.governance.models import Rating, Review
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -30,7 +30,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, serve_action, serve_record
 
 
-def _members(request: Request, meeting: Meeting) -> list[Listed]:
+def _list_committee_members(request: Request, meeting: Meeting) -> list[Listed]:
     lines = meeting.roll.filter(capacity=Capacity.COMMITTEE).select_related("person").order_by("pk")
     return list(gate.filter_visible(lines, request.viewer, "list"))
 
@@ -46,25 +46,25 @@ def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, i
     return votes
 
 
-def _review_of(request: Request, number: str) -> Review:
+def _get_review_or_404(request: Request, number: str) -> Review:
     rows = Review.objects.select_related("thread", "place", "meeting__thread")
     return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def rate(request: Request, number: str) -> HttpResponse:
+def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
     """Show and process the form for entering or correcting a committee appraisal's votes."""
     meeting = get_managed_meeting_or_404(request, number)
-    members = _members(request, meeting)
+    members = _list_committee_members(request, meeting)
     initial = _read_recorded_votes(meeting, members)
     if not members and request.method != "POST":
         messages.warning(request, _("居（村）委会成员也是代表会议的组成人员，请把他们加到名单上。"))
         return redirect("meetings:roll", number)
 
-    def save(form: VotesForm) -> str:
+    def save(form: CommitteeVotesForm) -> str:
         data, by = form.cleaned_data, request.viewer
         try:
-            reviews.rate(
+            reviews.record_committee_ratings(
                 number=number,
                 votes=form.votes(),
                 confirmed=data["confirmed"],
@@ -82,7 +82,7 @@ def rate(request: Request, number: str) -> HttpResponse:
     action = Action(
         _("民主评议计票"),
         save,
-        partial(VotesForm, members=members, initial=initial),
+        partial(CommitteeVotesForm, members=members, initial=initial),
         note=_("每位成员的票数和评议等次会立即公开。"),
         button=_("保存并公布"),
         fields="governance/rate_fields.html",
@@ -94,35 +94,38 @@ def rate(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb="meeting.call")
-def ballot(request: Request, number: str) -> HttpResponse:
+def download_appraisal_ballot(request: Request, number: str) -> HttpResponse:
     """Return the committee appraisal ballot as PDF, to be printed once per voter."""
     meeting = get_managed_meeting_or_404(request, number)
-    if not (names := [line.name for line in _members(request, meeting)]):
+    if not (names := [line.name for line in _list_committee_members(request, meeting)]):
         raise Http404
-    made = paper.ballot(meeting, names, to_local_date(timezone.now()))
+    made = paper.build_appraisal_ballot(meeting, names, to_local_date(timezone.now()))
     return render_pdf_response("record", made, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY)
 
 
 @declare_page_access(everybody=True)
-def result(request: Request, number: str) -> HttpResponse:
+def show_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Show each committee member's appraisal votes and grade."""
-    review = _review_of(request, number)
+    review = _get_review_or_404(request, number)
     context = {"review": review, "provisions": rules.APPRAISALS[review.place.kind]}
     if not wants_staff_page(request, review.place):
         return render(request, "governance/rating.html", context)
     printing = Link(_("打印结果"), reverse("governance:rating_pdf", args=[number]), "printer")
-    links = [link_public_page(request)]
+    links = [build_public_page_link(request)]
     if gate.has_permission(request.viewer, "keep", review.meeting):
         meeting = review.meeting.thread.number
         links.append(Link(_("会议详情"), reverse("meetings:keep", args=[meeting]), "calendar-days"))
         links.append(Link(_("更正票数"), reverse("governance:rate", args=[meeting]), "pencil-line"))
-    record = build_record(request, review, _("民主评议结果"), "rating", context)
+    record = build_governance_record_page(request, review, _("民主评议结果"), "rating", context)
     return serve_record(request, record, next_step=printing, links=links)
 
 
 @declare_page_access(everybody=True)
-def result_pdf(request: Request, number: str) -> HttpResponse:
+def download_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Return a committee appraisal's result as PDF for the notice board."""
-    review, link = _review_of(request, number), request.build_absolute_uri(reverse("governance:rating", args=[number]))
-    made = paper.result(review, to_local_date(timezone.now()), link)
+    review, link = (
+        _get_review_or_404(request, number),
+        request.build_absolute_uri(reverse("governance:rating", args=[number])),
+    )
+    made = paper.build_appraisal_result_sheet(review, to_local_date(timezone.now()), link)
     return render_pdf_response("record", made, file=number, place_path=review.place.path, discloses=NOBODY)

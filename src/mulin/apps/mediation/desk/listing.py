@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation import queries, rules
 from mulin.apps.mediation.models import Case, Party
-from mulin.apps.mediation.policies import VERB
+from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request
 from mulin.core.places.list_filters import build_exact_place_filters
@@ -47,18 +47,18 @@ STATUS = {
 SHOWN = {"running": _("在办"), "late": _("逾期"), "closed": _("已归档")}
 
 
-def build_status_cell(case: Case) -> Cell:
+def build_case_status_cell(case: Case) -> Cell:
     """Return a table cell with a mediation case's phase."""
     text, style = STATUS[case.phase]
     return Cell(text, style=style)
 
 
-def _search(rows: QuerySet[Case], words: str) -> QuerySet[Case]:
+def _search_cases(rows: QuerySet[Case], words: str) -> QuerySet[Case]:
     named = Party.objects.filter(name__contains=words).values("case")
     return rows.filter(Q(pk__in=named) | Q(thread__number__icontains=words))
 
 
-def _narrow(rows: QuerySet[Case], ticked: list[str], today: date) -> QuerySet[Case]:
+def _filter_cases_by_deadline(rows: QuerySet[Case], ticked: list[str], today: date) -> QuerySet[Case]:
     conditions = {"running": Q(due_on__isnull=False), "late": Q(due_on__lt=today), "closed": Q(due_on=None)}
     return rows.filter(reduce(or_, (conditions[one] for one in ticked)))
 
@@ -69,10 +69,10 @@ def _build_parties_cell(case: Case) -> Cell:
     return Cell(names, href=reverse("mediation:case", args=[number]), note=number)
 
 
-def list_cases(request: Request) -> HttpResponse:
+def serve_staff_case_list(request: Request) -> HttpResponse:
     """List the mediation cases that the viewer may read. The export names no party."""
-    rows, today = queries.find_cases(request.viewer), timezone.localdate()
-    narrow = partial(_narrow, today=today)
+    rows, today = queries.list_visible_cases(request.viewer), timezone.localdate()
+    narrow = partial(_filter_cases_by_deadline, today=today)
     listing = Listing(
         title=TITLE,
         rows=rows,
@@ -81,16 +81,16 @@ def list_cases(request: Request) -> HttpResponse:
             *(ListTab(label, f"?show={name}", narrow(rows, [name]).count()) for name, label in SHOWN.items()),
         ],
         filters=[
-            SearchFilter(_("当事人或编号"), apply=_search),
+            SearchFilter(_("当事人或编号"), apply=_search_cases),
             ChoiceFilter("show", _("范围"), SHOWN.items(), apply=narrow),
             ChoiceFilter("phase", _("状态"), [(phase, label) for phase, (label, _style) in STATUS.items()]),
-            *build_exact_place_filters(request.viewer, VERB, "place__path"),
+            *build_exact_place_filters(request.viewer, WORKER_PERMISSION, "place__path"),
             DateFilter(_("登记日期"), "thread__opened_at__date"),
         ],
         columns=[
             Column(_("当事人"), _build_parties_cell, exported=False),
             Column(_("编号"), "thread__number", shown=False),
-            Column(_("状态"), build_status_cell, sort="phase"),
+            Column(_("状态"), build_case_status_cell, sort="phase"),
             Column(_("调解员"), "mediator", sort="mediator"),
             Column(_("社区"), lambda case: case.place.title, sort="place__path"),
             Column(_("登记日期"), lambda case: to_local_date(case.thread.opened_at), sort="thread__opened_at"),

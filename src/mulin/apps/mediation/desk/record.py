@@ -15,10 +15,10 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation import actions, forms, paper, rules
-from mulin.apps.mediation.desk.listing import TITLE, build_status_cell
+from mulin.apps.mediation.desk.listing import TITLE, build_case_status_cell
 from mulin.apps.mediation.models import Case, Note
-from mulin.apps.mediation.policies import VERB
-from mulin.apps.mediation.queries import File
+from mulin.apps.mediation.policies import WORKER_PERMISSION
+from mulin.apps.mediation.queries import CaseFile
 from mulin.core.access import person_lookup
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
@@ -42,7 +42,7 @@ from mulin.core.workbench import (
 from mulin.core.workbench.action_pages import Text
 
 
-class Step(NamedTuple):
+class CaseAction(NamedTuple):
     """An action on a mediation case: its label, form, function, icon and help note."""
 
     label: Text
@@ -53,59 +53,81 @@ class Step(NamedTuple):
 
 
 STEPS = {
-    "party_answered": Step(
-        _("登记答复"), forms.AnswerForm, actions.answer, "inbox", _("有一方不同意，调解即终止，不能恢复。")
+    "party_answered": CaseAction(
+        _("登记答复"),
+        forms.PartyConsentForm,
+        actions.record_party_consent,
+        "inbox",
+        _("有一方不同意，调解即终止，不能恢复。"),
     ),
-    "session_noted": Step(
+    "session_noted": CaseAction(
         _("登记调解经过"),
         forms.SessionForm,
-        actions.note_session,
+        actions.record_mediation_session,
         "users-round",
         _("调解记录只有工作人员可以查看，保存后不能修改。"),
     ),
-    "agreement_drafted": Step(
+    "agreement_drafted": CaseAction(
         _("起草协议"),
-        forms.DraftForm,
-        actions.draft,
+        forms.DraftAgreementForm,
+        actions.draft_mediation_agreement,
         "file-text",
         _("当事人可以查看协议内容。修改以后，须打印新的一稿再签字。"),
     ),
-    "agreement_signed": Step(
-        _("登记签字盖章"), forms.SignForm, actions.sign, "shield-check", _("签字盖章齐全，协议当天生效，不能再修改。")
+    "agreement_signed": CaseAction(
+        _("登记签字盖章"),
+        forms.SignAgreementForm,
+        actions.record_agreement_signing,
+        "shield-check",
+        _("签字盖章齐全，协议当天生效，不能再修改。"),
     ),
-    "copies_given": Step(
-        _("登记送达"), forms.CopiesForm, actions.give_copies, "send", _("各方都领取以后，按履行期限安排回访。")
+    "copies_given": CaseAction(
+        _("登记送达"),
+        forms.CopiesForm,
+        actions.record_agreement_delivery,
+        "send",
+        _("各方都领取以后，按履行期限安排回访。"),
     ),
-    "agreement_followed": Step(
+    "agreement_followed": CaseAction(
         _("登记回访"),
         forms.FollowUpForm,
-        actions.follow_up,
+        actions.record_agreement_follow_up,
         "phone",
         _("保存后卷宗归档。回访情况只有工作人员可以查看。"),
     ),
-    "court_asked": Step(_("登记司法确认申请"), forms.CourtForm, actions.ask_court, "scale", rules.COURT),
-    "party_added": Step(
-        _("追加当事人"), forms.PartyForm, actions.add_party, "plus", _("新的当事人也须同意调解，已起草的协议作废。")
+    "court_asked": CaseAction(
+        _("登记司法确认申请"), forms.CourtForm, actions.record_court_application, "scale", rules.COURT
     ),
-    "mediator_changed": Step(
+    "party_added": CaseAction(
+        _("追加当事人"),
+        forms.PartyForm,
+        actions.add_mediation_party,
+        "plus",
+        _("新的当事人也须同意调解，已起草的协议作废。"),
+    ),
+    "mediator_changed": CaseAction(
         _("更换调解员"),
         forms.MediatorForm,
         actions.change_mediator,
         "user-round",
         _("各方须重新同意，已起草的协议作废。"),
     ),
-    "public": Step(
+    "public": CaseAction(
         _("召开公开协调会"),
         forms.StepForm,
-        actions.sit_in_public,
+        actions.open_public_mediation_meeting,
         "calendar-days",
         _("将新建一次公开的会议，名称里不写当事人。"),
     ),
-    "mediation_ended": Step(
-        _("终止调解"), forms.EndForm, actions.end, "circle-x", _("终止后不能恢复。各方会收到通知，告知书可以打印。")
+    "mediation_ended": CaseAction(
+        _("终止调解"),
+        forms.EndMediationForm,
+        actions.end_mediation,
+        "circle-x",
+        _("终止后不能恢复。各方会收到通知，告知书可以打印。"),
     ),
 }
-TURNS: dict[str, tuple[str, Text]] = {
+NEXT_STEP_BY_PHASE: dict[str, tuple[str, Text]] = {
     "asking": ("party_answered", _("征询各方是否同意调解，并登记答复。")),
     "talking": ("agreement_drafted", _("谈成的，起草协议；还没有谈成的，继续登记调解经过。")),
     "drafted": ("agreement_signed", _("打印协议书，请各方和调解员签字并盖章。")),
@@ -116,7 +138,7 @@ FIRST_SESSION: tuple[str, Text] = ("session_noted", _("各方都已同意，请�
 STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回访"))  # in the order of TURNS
 
 
-def _find_party(form: Form, name: str, by: Viewer) -> actions.Who:
+def _resolve_party(form: Form, name: str, by: Viewer) -> actions.Who:
     """A resident, a guest where an outsider's telephone is given, or else a name."""
     typed = form.cleaned_data[name]
     rest, phone = split_name_and_phone(typed)
@@ -127,18 +149,18 @@ def _find_party(form: Form, name: str, by: Viewer) -> actions.Who:
     return person_lookup.resolve_person_field(form, name, by)
 
 
-def _read_arguments(form: Form, by: Viewer) -> dict[str, Any]:
+def _build_action_arguments(form: Form, by: Viewer) -> dict[str, Any]:
     """Return a form's cleaned data as action arguments, with typed party names resolved to residents."""
     data = form.cleaned_data
-    found = {name: _find_party(form, name, by) for name in ("first", "second", "who") if name in data}
+    found = {name: _resolve_party(form, name, by) for name in ("first", "second", "who") if name in data}
     return data | found | {"by": by, "now": timezone.now()}
 
 
-@declare_page_access(verb=VERB, post=True)
-def create_case(request: Request) -> HttpResponse:
+@declare_page_access(verb=WORKER_PERMISSION, post=True)
+def create_mediation_case(request: Request) -> HttpResponse:
     """Serve the form to register a dispute, optionally for a meeting that needs the parties' consent."""
     by, meeting = request.viewer, None
-    places = list_permitted_places(by, VERB)
+    places = list_permitted_places(by, WORKER_PERMISSION)
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         meeting = get_managed_meeting_or_404(request, number)
         places = places.filter(pk=meeting.place_id)
@@ -146,7 +168,7 @@ def create_case(request: Request) -> HttpResponse:
             return redirect("mediation:case", there.thread.number)
 
     def create(form: Form) -> str:
-        case = actions.open_case(meeting=meeting, **_read_arguments(form, by))
+        case = actions.open_mediation_case(meeting=meeting, **_build_action_arguments(form, by))
         return reverse("mediation:case", args=[case.thread.number])
 
     action = Action(
@@ -159,7 +181,7 @@ def create_case(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=TITLE, url=reverse("mediation:cases")), action)
 
 
-def _build_actions(file: File, by: Viewer) -> dict[str, Action]:
+def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     state, number = file.state, file.case.thread.number
     offered = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
     if not state.session_on:
@@ -170,8 +192,8 @@ def _build_actions(file: File, by: Viewer) -> dict[str, Action]:
     terms: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
     usual: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft}
 
-    def run(step: Step, form: Form) -> None:
-        step.run(number=number, **_read_arguments(form, by))
+    def run(step: CaseAction, form: Form) -> None:
+        step.run(number=number, **_build_action_arguments(form, by))
 
     return {
         name: Action(
@@ -187,8 +209,8 @@ def _build_actions(file: File, by: Viewer) -> dict[str, Action]:
     }
 
 
-def _list_steps(state: rules.State) -> list[tuple[Text, str, str]]:
-    at = list(TURNS).index(state.phase) if state.phase in TURNS else len(STAGES)
+def _list_progress_stages(state: rules.MediationState) -> list[tuple[Text, str, str]]:
+    at = list(NEXT_STEP_BY_PHASE).index(state.phase) if state.phase in NEXT_STEP_BY_PHASE else len(STAGES)
     days = (None, state.session_on, state.signed_on, None, state.perform_by)
     return [
         (name, format_short_date(day) if day else "", "done" if n < at else "now" if n == at else "todo")
@@ -196,7 +218,7 @@ def _list_steps(state: rules.State) -> list[tuple[Text, str, str]]:
     ]
 
 
-def _list_history(file: File) -> list[TimelineItem]:
+def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
     known = get_public_actor_names({line.actor for line in file.lines})
     texts = {str(note.text.uuid): note.text.text or str(_("有人的原话删除了")) for note in file.notes}
     items = []
@@ -212,11 +234,13 @@ def _list_history(file: File) -> list[TimelineItem]:
     return items[::-1]
 
 
-def show_case(request: Request, file: File) -> HttpResponse:
+def serve_staff_case_page(request: Request, file: CaseFile) -> HttpResponse:
     """Show a mediation case to one of its workers, or serve the action that the request names."""
     case, state, number = file.case, file.state, file.case.thread.number
     step, turn = (
-        FIRST_SESSION if state.phase == "talking" and not state.session_on else TURNS.get(state.phase, ("", ""))
+        FIRST_SESSION
+        if state.phase == "talking" and not state.session_on
+        else NEXT_STEP_BY_PHASE.get(state.phase, ("", ""))
     )
     record = Record(
         title=" · ".join(party.name for party in file.parties),
@@ -229,16 +253,16 @@ def show_case(request: Request, file: File) -> HttpResponse:
         context=lambda: {
             "file": file,
             "dispute": file.get_latest_note(Note.Kind.DISPUTE),
-            "status": build_status_cell(case),
-            "steps": _list_steps(state),
+            "status": build_case_status_cell(case),
+            "steps": _list_progress_stages(state),
             "due": build_due_cell(case.due_on, timezone.localdate()),
             "turn": turn,
-            "history": _list_history(file),
+            "history": _build_case_timeline(file),
             "provisions": rules.PROVISIONS,
         },
     )
     papers = [
         Link(title, reverse("mediation:paper", args=[number, name]), "printer", _("打印"))
-        for name, title in paper.offered(file).items()
+        for name, title in paper.list_printable_documents(file).items()
     ]
-    return serve_record(request, record, _build_actions(file, request.viewer), next_step=step, links=papers)
+    return serve_record(request, record, _build_case_actions(file, request.viewer), next_step=step, links=papers)

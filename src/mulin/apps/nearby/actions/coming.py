@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import acting
+from mulin.apps.nearby.actions.acts import map_transaction
 from mulin.apps.nearby.models import HomeService
 from mulin.core.gate import Viewer
 from mulin.core.people import phone as phones
@@ -19,10 +19,10 @@ from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
-VERB = "map.edit"
+MAP_EDIT_PERMISSION = "map.edit"
 
 
-def offer(
+def add_home_service(
     *,
     place: Place,
     name: str,
@@ -39,13 +39,13 @@ def offer(
     key: str = "",
 ) -> HomeService:
     """Add a service that comes to people's homes anywhere within a place."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
     who, read = clean_place_name(name), parse_opening_hours(hours)
     if not does.strip():
         raise Refusal(_("请填写服务内容。"))
     if not source.strip():
         raise Refusal(_("请填写信息来源，比如“电话核实”。"))
-    with acting(place.path, by=by, now=now, moves=False) as acts:
+    with map_transaction(place.path, by=by, now=now, moves=False) as acts:
         if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return HomeService.objects.get(uuid=known)
         row = HomeService.objects.create(
@@ -66,10 +66,10 @@ def offer(
     return row
 
 
-def end_offer(*, row: HomeService, by: Viewer, now: datetime) -> None:
+def end_home_service(*, row: HomeService, by: Viewer, now: datetime) -> None:
     """End a home service as of today; a second call does nothing."""
-    require_permission_at(by, VERB, row.place_path)
-    with acting(row.place_path, by=by, now=now, moves=False) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, row.place_path)
+    with map_transaction(row.place_path, by=by, now=now, moves=False) as acts:
         ended = HomeService.objects.filter(pk=row.pk, ends_on=None)
         # `ends_on` is the last valid day: yesterday, but never before the first day.
         if ended.update(ends_on=max(to_local_date(now) - timedelta(days=1), row.starts_on)):

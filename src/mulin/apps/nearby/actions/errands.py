@@ -7,7 +7,7 @@ from datetime import datetime
 from django.db.models import Max
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import acting
+from mulin.apps.nearby.actions.acts import map_transaction
 from mulin.apps.nearby.models import Errand, Picture
 from mulin.core.gate import Viewer
 from mulin.core.places.actions import clean_place_name
@@ -17,8 +17,8 @@ from mulin.core.records import attachments, idempotency
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 
-VERB = "map.edit"
-LONGEST = 1000
+MAP_EDIT_PERMISSION = "map.edit"
+MAX_PAPERS_LENGTH = 1000
 
 
 def add_errand(
@@ -33,9 +33,9 @@ def add_errand(
     key: str = "",
 ) -> None:
     """Add an errand that can be done at a facility, with the papers to bring, one a line."""
-    require_permission_at(by, VERB, facility.place_path)
+    require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
     kept = clean_place_name(name)
-    with acting(facility.place_path, by=by, now=now, moves=False) as acts:
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
         if idempotency.claim_form_token(key, now=now) is not None:
             return
         last = Errand.objects.filter(facility=facility).aggregate(last=Max("order"))["last"]
@@ -43,26 +43,26 @@ def add_errand(
             facility=facility,
             name=kept,
             name_en=name_en[:120],
-            papers=papers.strip()[:LONGEST],
-            papers_en=papers_en.strip()[:LONGEST],
+            papers=papers.strip()[:MAX_PAPERS_LENGTH],
+            papers_en=papers_en.strip()[:MAX_PAPERS_LENGTH],
             order=0 if last is None else last + 1,
         )
         acts.add_entry("errand_listed", place=str(facility.uuid), name=facility.name, errand=kept)
 
 
-def drop_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
+def remove_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
     """Remove an errand from a facility."""
     facility = errand.facility
-    require_permission_at(by, VERB, facility.place_path)
-    with acting(facility.place_path, by=by, now=now, moves=False) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
         if Errand.objects.filter(pk=errand.pk).delete()[0]:
             acts.add_entry("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
 
 
-def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, now: datetime) -> None:
+def add_facility_photo(*, facility: Facility, data: bytes, caption: str, by: Viewer, now: datetime) -> None:
     """Add a public photo of a facility, such as its entrance and steps."""
-    require_permission_at(by, VERB, facility.place_path)
-    with acting(facility.place_path, by=by, now=now, moves=False) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
         file = attachments.create_attachment(
             acts.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
         )
@@ -72,7 +72,7 @@ def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, no
         acts.add_entry("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
 
 
-def drop_picture(*, picture: Picture, by: Viewer, now: datetime) -> None:
+def remove_facility_photo(*, picture: Picture, by: Viewer, now: datetime) -> None:
     """Remove a facility's photo and its file."""
-    require_permission_at(by, VERB, picture.facility.place_path)
+    require_permission_at(by, MAP_EDIT_PERMISSION, picture.facility.place_path)
     attachments.delete_attachment(picture.file, by=by, now=now)

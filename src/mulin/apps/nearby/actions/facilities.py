@@ -8,8 +8,8 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import acting
-from mulin.apps.nearby.rules.facts import facts_of
+from mulin.apps.nearby.actions.acts import map_transaction
+from mulin.apps.nearby.rules.facts import build_facility_payload
 from mulin.core.gate import Viewer
 from mulin.core.places.actions import clean_place_name, validate_coordinates
 from mulin.core.places.models import Facility, FormerHours, Need
@@ -20,12 +20,12 @@ from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal
 
-VERB = "map.edit"
-LISTED = "list"  # the key of every row from a spreadsheet; a row from a map has a key of its own
+MAP_EDIT_PERMISSION = "map.edit"
+SPREADSHEET_KEY = "list"  # the key of every row from a spreadsheet; a row from a map has a key of its own
 
 
 @dataclass(frozen=True)
-class Facts:
+class FacilityDetails:
     """The editable details of a facility; one that is not on the map yet has no coordinates."""
 
     need: str
@@ -42,85 +42,87 @@ class Facts:
     checked_on: date | None = None
 
 
-EDITED = tuple(field.name for field in fields(Facts))
+EDITABLE_FIELDS = tuple(field.name for field in fields(FacilityDetails))
 
 
-def version(facility: Facility) -> str:
+def compute_facility_version(facility: Facility) -> str:
     """Return a fingerprint of a facility's editable fields, for detecting concurrent edits."""
-    return compute_row_fingerprint(facility, *EDITED)
+    return compute_row_fingerprint(facility, *EDITABLE_FIELDS)
 
 
-def _clean(said: Facts, facility: Facility) -> Facility:
+def _apply_facility_details(said: FacilityDetails, facility: Facility) -> Facility:
     if not Need.objects.filter(code=said.need).exists():
         raise Refusal(_("请选择类别。"))
     if not said.source.strip():
         raise Refusal(_("请填写信息来源，比如“现场查看”。"))
     validate_coordinates(said.lat_e7, said.lon_e7)
-    for name in EDITED:
+    for name in EDITABLE_FIELDS:
         setattr(facility, name, getattr(said, name))
     hours = parse_opening_hours(said.hours)
     facility.name, facility.hours = clean_place_name(said.name), hours.text if hours else ""
     return facility
 
 
-def add_facility(*, said: Facts, by: Viewer, now: datetime, key: str = "") -> Facility:
+def add_facility(*, said: FacilityDetails, by: Viewer, now: datetime, key: str = "") -> Facility:
     """Create a facility and record it in the register."""
-    require_permission_at(by, VERB, said.place_path)
-    with acting(said.place_path, by=by, now=now) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
+    with map_transaction(said.place_path, by=by, now=now) as acts:
         if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return Facility.objects.get(uuid=known)
-        row = _clean(said, Facility(starts_on=to_local_date(now)))
+        row = _apply_facility_details(said, Facility(starts_on=to_local_date(now)))
         row.save()
-        acts.add_entry("place_opened", **facts_of(row))
+        acts.add_entry("place_opened", **build_facility_payload(row))
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
-def change_facility(*, facility: Facility, said: Facts, by: Viewer, now: datetime, based_on: str = "") -> Facility:
+def update_facility(
+    *, facility: Facility, said: FacilityDetails, by: Viewer, now: datetime, based_on: str = ""
+) -> Facility:
     """Update a facility's details; nothing is saved if nothing changed."""
-    require_permission_at(by, VERB, facility.place_path)
-    require_permission_at(by, VERB, said.place_path)
-    with acting(facility.place_path, by=by, now=now) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
+    require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
+    with map_transaction(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
-        before, hours = version(row), row.hours
+        before, hours = compute_facility_version(row), row.hours
         if based_on and before != based_on:
             raise Changed(_("您打开以后，有人改过这个地方。您写的还在，请对照新的内容再保存一次。"))
-        if version(_clean(said, row)) != before:
+        if compute_facility_version(_apply_facility_details(said, row)) != before:
             row.save()
             if row.hours != hours:
                 FormerHours.objects.create(facility=row, hours=hours, replaced_at=now)
-            acts.add_entry("place_changed", **facts_of(row))
+            acts.add_entry("place_changed", **build_facility_payload(row))
     return row
 
 
 def close_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
     """Close a facility as of today; a second call does nothing."""
-    require_permission_at(by, VERB, facility.place_path)
-    with acting(facility.place_path, by=by, now=now) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
+    with map_transaction(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
         if row.ends_on is None:
             # `ends_on` is the last valid day: yesterday, but never before the first day.
             row.ends_on = max(to_local_date(now) - timedelta(days=1), row.starts_on)
             row.save(update_fields=["ends_on"])
-            acts.add_entry("place_closed", **facts_of(row))
+            acts.add_entry("place_closed", **build_facility_payload(row))
 
 
 def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
     """Undo the closing of a facility."""
-    require_permission_at(by, VERB, facility.place_path)
-    with acting(facility.place_path, by=by, now=now) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
+    with map_transaction(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
         if row.ends_on is not None:
             row.ends_on = None
             row.save(update_fields=["ends_on"])
-            acts.add_entry("place_opened", **facts_of(row))
+            acts.add_entry("place_opened", **build_facility_payload(row))
 
 
-def read_in(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewer, now: datetime) -> int:
+def import_facilities(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewer, now: datetime) -> int:
     """Import facilities from a map or list, skipping known map keys, and return how many are new."""
-    require_permission_at(by, VERB, place_path)
-    with acting(place_path, by=by, now=now) as acts:
-        known = set(Facility.objects.exclude(key__in=("", LISTED)).values_list("key", flat=True))
+    require_permission_at(by, MAP_EDIT_PERMISSION, place_path)
+    with map_transaction(place_path, by=by, now=now) as acts:
+        known = set(Facility.objects.exclude(key__in=("", SPREADSHEET_KEY)).values_list("key", flat=True))
         new = [row for row in rows if row.key not in known]
         Facility.objects.bulk_create(new, batch_size=500)
         if new:

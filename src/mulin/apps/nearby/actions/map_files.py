@@ -14,10 +14,10 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.nearby.actions.acts import acting
+from mulin.apps.nearby.actions.acts import map_transaction
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.queries.clipping import build_margin, clip_ways, measure_extent
-from mulin.apps.nearby.queries.map_features import read_features
+from mulin.apps.nearby.queries.clipping import add_box_margin, clip_map_to_area, measure_map_extent
+from mulin.apps.nearby.queries.map_features import extract_map_features
 from mulin.core import jobs, storage
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
@@ -34,12 +34,12 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines import reach
 from mulin.engines.reach.extract import READABLE, detect_format, read_settlements, unpack_extract
 
-JOB, VERB = "nearby.map", "rules.set"
+JOB, SET_RULES_PERMISSION = "nearby.map", "rules.set"
 CREDIT = "© OpenStreetMap contributors"
 MEGABYTES, STEPS = 200, 4
 TOO_LARGE = gettext_lazy("文件太大了，最多 200 MB。请只下载街道附近的一块。")
 EXPIRED = gettext_lazy("上传的文件只保留一天，已经删除。请重新上传。")
-WRONG_FILE: dict[str, Text] = {
+FILE_ERROR_MESSAGES: dict[str, Text] = {
     "empty": gettext_lazy("文件是空的，可能没有下载成功。请重新下载。"),
     "cut": gettext_lazy("文件不完整或已损坏，多半是没有下载完。请重新下载。"),
     "zip": gettext_lazy("这是压缩包或表格。压缩包里有 .osm 或 .pbf 文件的，请解压后上传；Shapefile（shp）读不了。"),
@@ -50,16 +50,16 @@ WRONG_FILE: dict[str, Text] = {
 }
 
 
-def build_job_key(row: MapFile) -> str:
+def build_map_job_key(row: MapFile) -> str:
     """Return the key of the job for the latest requested reading of a map file."""
     return f"{JOB}:{row.uuid}:{row.readings}"
 
 
-def _ask_for_reading(row: MapFile, by: Viewer, now: datetime) -> None:
+def _enqueue_map_reading(row: MapFile, by: Viewer, now: datetime) -> None:
     row.state, row.problem, row.data, row.readings = MapFile.READING, "", b"", row.readings + 1
     row.save()
     jobs.enqueue_job(
-        JOB, by=by, now=now, key=build_job_key(row), facts={"file": str(row.uuid), "reading": row.readings}
+        JOB, by=by, now=now, key=build_map_job_key(row), facts={"file": str(row.uuid), "reading": row.readings}
     )
 
 
@@ -67,11 +67,11 @@ def upload_map(
     *, file: File[bytes], place: Place, by: Viewer, now: datetime, where: str = "", radius_km: int = 3, key: str = ""
 ) -> MapFile:
     """Store a map file and queue the job that clips it; it is not used yet and gets no register entry."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, SET_RULES_PERMISSION, place.path)
     if file.size > MEGABYTES * 2**20:
         raise BadFile(str(TOO_LARGE))
     if (kind := detect_format(cast("IO[bytes]", file))) not in READABLE:
-        raise BadFile(str(WRONG_FILE[kind]))
+        raise BadFile(str(FILE_ERROR_MESSAGES[kind]))
     name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
     row = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
     file.seek(0)
@@ -79,27 +79,27 @@ def upload_map(
     with transaction.atomic():
         if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return MapFile.objects.get(uuid=known)
-        _ask_for_reading(row, by, now)
+        _enqueue_map_reading(row, by, now)
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
-def clip_again(*, row: MapFile, where: str, radius_km: int, by: Viewer, now: datetime) -> MapFile:
+def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now: datetime) -> MapFile:
     """Queue a new clipping of a map file with another centre or radius; writes no register entry."""
-    require_permission_at(by, VERB, row.place_path)
+    require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     require(storage.get_file_size(row.stored_as), str(EXPIRED))
     with transaction.atomic():
         held = lock_row_or_404(MapFile, pk=row.pk)
         require(held.survey_id is None, _("这份地图已经启用。要改范围，请先撤销。"))
         held.where, held.radius_km = where, radius_km
-        _ask_for_reading(held, by, now)
+        _enqueue_map_reading(held, by, now)
     return held
 
 
 def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
     """Start using a previewed map, unless it is in use already; `based_on` is the reading previewed."""
-    require_permission_at(by, VERB, row.place_path)
-    with acting(row.place_path, by=by, now=now) as acts:
+    require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
+    with map_transaction(row.place_path, by=by, now=now) as acts:
         held = lock_row_or_404(MapFile, pk=row.pk)
         if held.survey_id is not None:
             return
@@ -113,10 +113,10 @@ def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None =
         acts.add_entry("ways_read_in", ways=ways, source=held.name)
 
 
-def take_back_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> None:
+def revert_to_previous_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> None:
     """Return to the previous map, or to none; the newest remains as a file that can be adopted again."""
-    require_permission_at(by, VERB, place.path)
-    with acting(place.path, by=by, now=now) as acts:
+    require_permission_at(by, SET_RULES_PERMISSION, place.path)
+    with map_transaction(place.path, by=by, now=now) as acts:
         newest = Survey.objects.order_by("-pk").first()
         if newest is None or newest.pk != survey:
             raise Refusal(_("这份地图已经撤销或换掉了，请看最新情况。"))
@@ -131,7 +131,7 @@ def take_back_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> No
 
 def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Delete a map that is not in use. Writes no register entry."""
-    require_permission_at(by, VERB, row.place_path)
+    require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with transaction.atomic():
         held = lock_row_or_404(MapFile, pk=row.pk)
         require(held.survey_id is None, _("这份地图已经启用。要删除，请先撤销。"))
@@ -139,7 +139,7 @@ def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa
     storage.delete_file(row.stored_as)
 
 
-def _read_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
+def _read_map_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
     """Read and clip an uploaded map, and return the field values that record the outcome."""
     if not storage.get_file_size(row.stored_as):
         return {"state": MapFile.BROKEN, "problem": str(EXPIRED)}
@@ -152,14 +152,14 @@ def _read_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
             work.update_job_row(done=1)
             settlements = read_settlements(path)
             work.update_job_row(done=2)
-            raw = clip_ways(path, settlements, where=row.where, radius_km=row.radius_km)
+            raw = clip_map_to_area(path, settlements, where=row.where, radius_km=row.radius_km)
             work.update_job_row(done=3)
-            features = read_features(path, build_margin(measure_extent(raw)))
+            features = extract_map_features(path, add_box_margin(measure_map_extent(raw)))
     except reach.BadExtract:
-        return {"state": MapFile.BROKEN, "problem": str(WRONG_FILE["cut"])}
+        return {"state": MapFile.BROKEN, "problem": str(FILE_ERROR_MESSAGES["cut"])}
     except Refusal as question:
         return {"state": MapFile.ASKING, "problem": str(question)[:300]}
-    west, south, east, north = measure_extent(raw)
+    west, south, east, north = measure_map_extent(raw)
     inside = [one for one in settlements if west <= one.lon7 <= east and south <= one.lat7 <= north]
     names = json.dumps(inside, ensure_ascii=False)
     return {
@@ -170,24 +170,24 @@ def _read_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
     }
 
 
-def _run(work: JobRun) -> None:
+def _run_map_reading_job(work: JobRun) -> None:
     # A job whose reading was superseded by a later request matches no row and changes nothing.
     asked = MapFile.objects.filter(uuid=work.facts["file"], readings=work.facts["reading"], state=MapFile.READING)
     if (row := asked.first()) is None:
         return
     with TemporaryDirectory(prefix="mulin-map-") as folder:
-        result = _read_file(work, row, Path(folder))
+        result = _read_map_file(work, row, Path(folder))
     with work.step(done=STEPS if result["state"] == MapFile.READY else 0, size=STEPS):
         asked.update(**result)
     if result["state"] != MapFile.READY:
         raise Refusal(result["problem"])
 
 
-def _lead_onward(job: Job) -> tuple[str, Text] | None:
+def _link_to_map_file(job: Job) -> tuple[str, Text] | None:
     if not MapFile.objects.filter(uuid=job.asked["file"]).exists():
         return None
     return reverse("nearby:map_file", args=[job.asked["file"]]), gettext_lazy("查看这份地图")
 
 
-def register() -> None:
-    jobs.register(JOB, _run, title=gettext_lazy("读取地图文件"), leads_to=_lead_onward)
+def register_map_job() -> None:
+    jobs.register(JOB, _run_map_reading_job, title=gettext_lazy("读取地图文件"), leads_to=_link_to_map_file)

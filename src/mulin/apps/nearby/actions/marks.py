@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import acting
+from mulin.apps.nearby.actions.acts import map_transaction
 from mulin.core.gate import Viewer
 from mulin.core.places.models import EditKind, WayEdit
 from mulin.core.places.normal import collapse_whitespace
@@ -18,17 +18,17 @@ from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
-VERB = "map.edit"
+MAP_EDIT_PERMISSION = "map.edit"
 Point = tuple[int, int]  # lon_e7, lat_e7
 
 
-def check_points(kind: str, points: Sequence[Point]) -> None:
+def require_enough_points(kind: str, points: Sequence[Point]) -> None:
     """Refuse a map correction without a point, and a path with fewer than two."""
     if len(points) < (2 if kind == EditKind.PATH else 1):
         raise Refusal(_("小路至少要点两个点。") if kind == EditKind.PATH else _("请在地图上点一下在哪里。"))
 
 
-def mark(
+def add_map_correction(
     *,
     kind: str,
     points: Sequence[Point],
@@ -44,15 +44,15 @@ def mark(
     key: str = "",
 ) -> WayEdit:
     """Add a gate, path, ramp or roadworks to the walking network, valid from a given day."""
-    require_permission_at(by, VERB, place_path)
-    check_points(kind, points)
+    require_permission_at(by, MAP_EDIT_PERMISSION, place_path)
+    require_enough_points(kind, points)
     if not source.strip():
         raise Refusal(_("请填写信息来源，比如“现场查看”。"))
     first = starts_on or to_local_date(now)
     if ends_on and ends_on < first:
         raise Refusal(_("结束的日子在开始以前。"))
     read = parse_opening_hours(hours) if kind == EditKind.GATE else None
-    with acting(place_path, by=by, now=now) as acts:
+    with map_transaction(place_path, by=by, now=now) as acts:
         if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return WayEdit.objects.get(uuid=known)
         row = WayEdit.objects.create(
@@ -73,11 +73,11 @@ def mark(
     return row
 
 
-def unmark(*, row: WayEdit, by: Viewer, now: datetime) -> None:
+def end_map_correction(*, row: WayEdit, by: Viewer, now: datetime) -> None:
     """End a map correction as of today; a second call does nothing."""
-    require_permission_at(by, VERB, row.place_path)
+    require_permission_at(by, MAP_EDIT_PERMISSION, row.place_path)
     today = to_local_date(now)
-    with acting(row.place_path, by=by, now=now) as acts:
+    with map_transaction(row.place_path, by=by, now=now) as acts:
         held = WayEdit.objects.select_for_update(no_key=True).get(pk=row.pk)
         if held.ends_on is None or held.ends_on >= today:
             held.ends_on = today - timedelta(days=1)

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from django.db import transaction
 
-from mulin.apps.nearby.actions.facilities import EDITED, VERB, Facts, change_facility
+from mulin.apps.nearby.actions.facilities import EDITABLE_FIELDS, MAP_EDIT_PERMISSION, FacilityDetails, update_facility
 from mulin.apps.nearby.rules.points import Point
 from mulin.core.gate import Viewer
 from mulin.core.places import walking
@@ -16,9 +16,9 @@ from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.permission import require_permission_at
 
 
-def place_building(*, building: Place, point: Point | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def set_building_position(*, building: Place, point: Point | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Set or clear a building's coordinates; this base data has no thread, so no entry is written."""
-    require_permission_at(by, VERB, building.path)
+    require_permission_at(by, MAP_EDIT_PERMISSION, building.path)
     lon, lat = point or (None, None)
     validate_coordinates(lat, lon)
     with transaction.atomic():
@@ -26,9 +26,9 @@ def place_building(*, building: Place, point: Point | None, by: Viewer, now: dat
         walking.invalidate_walking_map()
 
 
-def place_facility(*, facility: Facility, point: Point | None, by: Viewer, now: datetime) -> None:
+def set_facility_position(*, facility: Facility, point: Point | None, by: Viewer, now: datetime) -> None:
     """Set or clear a facility's coordinates, leaving its other details unchanged."""
     lon, lat = point or (None, None)
     row = Facility.objects.get(pk=facility.pk)
-    facts = Facts(**{name: getattr(row, name) for name in EDITED})
-    change_facility(facility=row, said=replace(facts, lon_e7=lon, lat_e7=lat), by=by, now=now)
+    facts = FacilityDetails(**{name: getattr(row, name) for name in EDITABLE_FIELDS})
+    update_facility(facility=row, said=replace(facts, lon_e7=lon, lat_e7=lat), by=by, now=now)

@@ -31,27 +31,35 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require
 
 JOB = "nearby.siting"
-VERB, SHOW = "map.edit", "meeting.call"
+MAP_EDIT_PERMISSION, PUBLISH_PERMISSION = "map.edit", "meeting.call"
 
 
-def ask(*, asked: rules.Question, place: Place, by: Viewer, now: datetime, key: str = "") -> Study:
+def request_siting_study(
+    *, asked: rules.SitingQuestion, place: Place, by: Viewer, now: datetime, key: str = ""
+) -> Study:
     """Create a study of where to put a facility for a place's residents, and queue its computation."""
-    require_permission_at(by, VERB, place.path)
-    rules.check(asked)
+    require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
+    rules.require_valid_siting_question(asked)
     wanted = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
     if wanted is None:
         raise Refusal(_("请选要放什么。"))
-    return _begin(rules.SITING, f"{wanted.name}放在哪里", asked.plain(), place=place, by=by, now=now, key=key)
+    return _create_study(rules.SITING, f"{wanted.name}放在哪里", asked.plain(), place=place, by=by, now=now, key=key)
 
 
-def ask_rooms(*, asked: rooms_rules.Centre, place: Place, by: Viewer, now: datetime, key: str = "") -> Study:
+def request_room_plan(
+    *, asked: rooms_rules.RoomPlanQuestion, place: Place, by: Viewer, now: datetime, key: str = ""
+) -> Study:
     """Create a study of which rooms a community centre should have, and queue its computation."""
-    require_permission_at(by, VERB, place.path)
-    rooms_rules.check(asked)
-    return _begin(rules.ROOMS, f"{place.name}的中心里放什么", asked.plain(), place=place, by=by, now=now, key=key)
+    require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
+    rooms_rules.require_valid_room_question(asked)
+    return _create_study(
+        rules.ROOMS, f"{place.name}的中心里放什么", asked.plain(), place=place, by=by, now=now, key=key
+    )
 
 
-def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str) -> Study:
+def _create_study(
+    kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
+) -> Study:
     require(load_walking_map(now) is not None, _("还没有路网，算不了走多远。"))
     verb = f"{kind}_{rules.ASKED}"
     with write_to_register(by=by, now=now) as writer:
@@ -62,7 +70,7 @@ def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Vi
             kind=kind,
             place_code=place.code,
             place_path=place.path,
-            state=rules.step("", verb),
+            state=rules.compute_next_study_state("", verb),
             year=to_local_date(now).year,
             title=title,
         )
@@ -75,18 +83,18 @@ def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Vi
     return study
 
 
-def _take(number: str) -> Study:
+def _lock_study(number: str) -> Study:
     return lock_row_or_404(Study, "thread", "place", thread__number=number)
 
 
-def _move(writer: RegisterWriter, study: Study, to: str, **facts: Any) -> None:
+def _apply_study_transition(writer: RegisterWriter, study: Study, to: str, **facts: Any) -> None:
     verb = f"{study.thread.kind}_{to}"
-    state = rules.step(study.thread.state, verb)
+    state = rules.compute_next_study_state(study.thread.state, verb)
     writer.add_entry(study.thread, verb, facts)
     writer.update_thread(study.thread, state=state)
 
 
-def work_out(*, number: str, now: datetime) -> Study:
+def compute_study(*, number: str, now: datetime) -> Study:
     """Compute a study's plan and store it with its proof; an existing result is kept."""
     study = Study.objects.select_related("thread", "place").get(thread__number=number)
     # The search below runs outside the transaction, so the state is checked again under the lock.
@@ -95,52 +103,54 @@ def work_out(*, number: str, now: datetime) -> Study:
     known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不了走多远。"))
-    answer, data, facts = _reckon(study, known, people.behind(known, now))
-    code = proof.code(data)
+    answer, data, facts = _solve_study(study, known, people.count_residents_by_building(known, now))
+    code = proof.compute_proof_code(data)
     with write_to_register(by=SYSTEM, now=now) as writer:
-        study = _take(number)
+        study = _lock_study(number)
         if study.thread.state != rules.ASKED:
             return study
-        _move(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
+        _apply_study_transition(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
         study.answer, study.proof, study.code, study.found_at = canon.dumps(answer), data, code, now
         study.save(update_fields=["answer", "proof", "code", "found_at"])
     return study
 
 
-def _reckon(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
+def _solve_study(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
     """Return a study's result, the data that proves it, and the payload for its register entry."""
     asked = json.loads(study.asked)
     if study.thread.kind == rules.ROOMS:
-        answer, data = rooms.reckon(known, behind, study.place_path, rooms_rules.read(asked))
+        answer, data = rooms.compute_room_plan(
+            known, behind, study.place_path, rooms_rules.parse_room_plan_question(asked)
+        )
         return answer, data, {"area": answer["area"]}
-    found = siting.reckon(known, behind, study.place_path, rules.read(asked))
+    found = siting.compute_best_sites(known, behind, study.place_path, rules.parse_siting_question(asked))
     sites = [site["near"] for site in found.answer["sites"]]
-    return found.answer, proof.pack(found.task, found.plan), {"sites": sites}
+    return found.answer, proof.pack_siting_proof(found.task, found.plan), {"sites": sites}
 
 
-def show(*, number: str, by: Viewer, now: datetime) -> Study:
+def publish_study(*, number: str, by: Viewer, now: datetime) -> Study:
     """Make a study public; a second call does nothing."""
     with write_to_register(by=by, now=now) as writer:
-        study = _take(number)
-        if not by.can(SHOW, study.place_path):
+        study = _lock_study(number)
+        if not by.can(PUBLISH_PERMISSION, study.place_path):
             raise Http404
         if not study.thread.public:
             # A result for fewer than ten people would let readers tell who they are.
-            few = study.answer and json.loads(study.answer)["after"]["people"] < rules.FEWEST
+            few = study.answer and json.loads(study.answer)["after"]["people"] < rules.MIN_PEOPLE_TO_PUBLISH
             require(not few, _("这是为不到十个人算的，给大家看就认得出是谁。"))
-            _move(writer, study, rules.SHOWN)
+            _apply_study_transition(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
     return study
 
 
-def _run(work: JobRun) -> None:
+def _run_siting_job(work: JobRun) -> None:
     with work.held():
-        work_out(number=work.facts["number"], now=work.now())
+        compute_study(number=work.facts["number"], now=work.now())
 
 
-def _onward(job: Job) -> tuple[str, Text]:
+def _link_to_study(job: Job) -> tuple[str, Text]:
     return reverse("nearby:study", args=[job.asked["number"]]), gettext_lazy("看算出来的")
 
 
-def register() -> None:
-    jobs.register(JOB, _run, title=gettext_lazy("算一算放在哪里好"), leads_to=_onward)
+def register_siting_job() -> None:
+    jobs.register(JOB, _run_siting_job, title=gettext_lazy("算一算放在哪里好"), leads_to=_link_to_study)

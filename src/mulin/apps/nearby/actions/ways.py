@@ -4,20 +4,22 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from mulin.apps.nearby.actions.acts import acting
+from mulin.apps.nearby.actions.acts import map_transaction
 from mulin.core.gate import Viewer
 from mulin.core.places import walking
 from mulin.core.places.models import Place, Survey
 from mulin.core.places.permission import require_permission_at
 from mulin.engines import reach
 
-VERB = "map.edit"
+MAP_EDIT_PERMISSION = "map.edit"
 
 
-def read_ways(*, raw: reach.RawWays, source: str, credit: str, place: Place, by: Viewer, now: datetime) -> Survey:
+def save_walking_network(
+    *, raw: reach.RawWays, source: str, credit: str, place: Place, by: Viewer, now: datetime
+) -> Survey:
     """Store a new version of the walking network, which is used from now on."""
-    require_permission_at(by, VERB, place.path)
-    with acting(place.path, by=by, now=now) as acts:
+    require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
+    with map_transaction(place.path, by=by, now=now) as acts:
         ways = len(raw.flags)
         survey = Survey.objects.create(
             source=source,

@@ -15,13 +15,13 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.actions import facilities
-from mulin.apps.nearby.actions.facilities import VERB, Facts
-from mulin.apps.nearby.desk.placing import Placing, find_middle, placing
+from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION, FacilityDetails
+from mulin.apps.nearby.desk.placing import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.desk import FacilityForm
 from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.rules.drawing import Frame
-from mulin.apps.nearby.rules.points import read_points
-from mulin.apps.nearby.table import facility_table
+from mulin.apps.nearby.rules.points import parse_map_points
+from mulin.apps.nearby.table import build_facility_export_rows
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
@@ -36,7 +36,7 @@ from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 
-def needs() -> list[tuple[str, str]]:
+def list_need_choices() -> list[tuple[str, str]]:
     """Return today's categories of facility as form choices."""
     return [
         (need.code, need.title)
@@ -44,30 +44,30 @@ def needs() -> list[tuple[str, str]]:
     ]
 
 
-@declare_page_access(verb=VERB)
-def picture(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def serve_clickable_map(request: Request) -> HttpResponse:
     """Serve a section of the map as the SVG image that forms use as a button."""
-    known, at = load_walking_map(timezone.now()), read_points(request.GET.get("at", ""))
-    half, points = request.GET.get("half", ""), read_points(request.GET.get("points", ""))
+    known, at = load_walking_map(timezone.now()), parse_map_points(request.GET.get("at", ""))
+    half, points = request.GET.get("half", ""), parse_map_points(request.GET.get("points", ""))
     if not at or points is None or not half.isdecimal() or not 0 < int(half) <= 3000:
         raise Http404
     if known is None:
-        return HttpResponse(map_svg.draw_notice(_("还没有地图")), content_type="image/svg+xml")
-    shown = Frame(*map_svg.spot_of(known, *at[0]), int(half))
-    drawn = map_svg.picture(known, shown, points, label=_("地图"))
+        return HttpResponse(map_svg.draw_map_placeholder(_("还没有地图")), content_type="image/svg+xml")
+    shown = Frame(*map_svg.project_to_metres(known, *at[0]), int(half))
+    drawn = map_svg.draw_picker_map(known, shown, points, label=_("地图"))
     return HttpResponse(drawn, content_type="image/svg+xml")
 
 
-def link_overview() -> Link:
+def build_overview_link() -> Link:
     """Return the link to the staff overview of the walking circle."""
     return Link(_("十分钟生活圈"), reverse("nearby:overview"))
 
 
-@declare_page_access(verb=VERB)
-def facility_list(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def list_staff_facilities(request: Request) -> HttpResponse:
     """List the facilities that are open, reported as wrong, or closed."""
-    viewer, today, known = request.viewer, to_local_date(timezone.now()), dict(needs())
-    mine, view = Facility.objects.filter(viewer.build_scope_filter(VERB)), request.GET.get("view")
+    viewer, today, known = request.viewer, to_local_date(timezone.now()), dict(list_need_choices())
+    mine, view = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)), request.GET.get("view")
     mine = mine.annotate(reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None)))
     reported = mine.filter(reported=True)
     rows = {"reported": reported, "closed": mine.filter(ends_on__lt=today)}.get(
@@ -83,7 +83,7 @@ def facility_list(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("设施"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=rows.order_by("place_path", "need", "pk"),
         views=[
             ListTab(_("在用")),
@@ -93,7 +93,7 @@ def facility_list(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("名称"), ["name", "name_en"], storable=True),
             ChoiceFilter("need", _("类别"), known.items()),
-            build_community_filter(viewer, VERB),
+            build_community_filter(viewer, MAP_EDIT_PERMISSION),
             ChoiceFilter("step_free", _("无障碍"), [one for one in StepFree.choices if one[0]]),
         ],
         columns=[
@@ -105,25 +105,29 @@ def facility_list(request: Request) -> HttpResponse:
             Column(_("无障碍"), lambda row: row.get_step_free_display()),
             Column(_("最近核实"), "checked_on", sort="checked_on"),
         ],
-        export=Export(NOBODY, facility_table),
+        export=Export(NOBODY, build_facility_export_rows),
         links=[Link(_("导入名单"), reverse("imports:facilities"), "upload")],
         primary=Link(_("新增设施"), reverse("nearby:new"), "plus"),
     )
     return serve_list(request, listing)
 
 
-def build_map(request: Request, known: WalkingMap | None, near: Place | None, row: Facility | None) -> Placing | None:
+def build_facility_map_picker(
+    request: Request, known: WalkingMap | None, near: Place | None, row: Facility | None
+) -> MapPicker | None:
     """Build the map picker around a facility, or its community if it has no position; None without a map."""
     if known is None:
         return None
     points = [row.point] if row and row.point else []
-    return placing(known, request.POST, start=points[0] if points else find_middle(known, near), points=points)
+    return build_map_picker(
+        known, request.POST, start=points[0] if points else compute_map_centre(known, near), points=points
+    )
 
 
-def read_facts(data: dict[str, Any]) -> Facts:
-    """Convert a facility form's cleaned data to `Facts`."""
+def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
+    """Convert a facility form's cleaned data to `FacilityDetails`."""
     lon, lat = data["points"][0] if data["points"] else (None, None)
-    return Facts(
+    return FacilityDetails(
         need=data["need"],
         name=data["name"],
         place_path=data["community"].path,
@@ -139,7 +143,7 @@ def read_facts(data: dict[str, Any]) -> Facts:
     )
 
 
-def _doors(form: Any, shown: Placing) -> str:
+def _resolve_typed_doors(form: Any, shown: MapPicker) -> str:
     """Replace the addresses typed into a form by map points; return the error message, if any."""
     name = "community" if "community" in form.fields else "place"
     home = form.fields[name].queryset.filter(code=form.data.get(name, "").replace("\x00", "")).first()
@@ -152,12 +156,12 @@ def _doors(form: Any, shown: Placing) -> str:
     return ""
 
 
-def pressed(request: Request, form: Any, shown: Placing | None) -> bool:
+def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bool:
     """Return whether a POST was only a click on the map; if so, update the points and clear form errors."""
     if request.method != "POST" or shown is None:
         return False
     form.data = form.data.copy()
-    wrong = _doors(form, shown) if form.is_bound else ""
+    wrong = _resolve_typed_doors(form, shown) if form.is_bound else ""
     if not shown.apply_map_input(request.POST):
         if wrong:
             form.errors.pop("points", None)
@@ -172,23 +176,25 @@ def pressed(request: Request, form: Any, shown: Placing | None) -> bool:
     return True
 
 
-@declare_page_access(verb=VERB, post=True)
-def new(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def start_facility(request: Request) -> HttpResponse:
     """Show the form for a new facility, with a map to click its position, and save it."""
     viewer, now = request.viewer, timezone.now()
-    mine = list_permitted_communities(viewer, VERB)
+    mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     asked = request.POST.get("community") or request.GET.get("community", "")
     near = mine.filter(code=asked.replace("\x00", "")).first() or mine.first()
-    shown = build_map(request, load_walking_map(now), near, None)
+    shown = build_facility_map_picker(request, load_walking_map(now), near, None)
     first = {"community": near.code if near else "", "need": request.GET.get("need", "")}
-    form = FacilityForm(request.POST or None, communities=mine, needs=needs(), mapped=bool(shown), initial=first)
+    form = FacilityForm(
+        request.POST or None, communities=mine, needs=list_need_choices(), mapped=bool(shown), initial=first
+    )
     status = 200
-    if not pressed(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, shown) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             with refusal_as_form_error(form):
                 row = facilities.add_facility(
-                    said=read_facts(form.cleaned_data), by=viewer, now=now, key=form.cleaned_data["key"]
+                    said=parse_facility_form(form.cleaned_data), by=viewer, now=now, key=form.cleaned_data["key"]
                 )
                 messages.success(request, _("已新增：%(name)s。") % {"name": row.name})
                 return redirect("nearby:keep", row.uuid)

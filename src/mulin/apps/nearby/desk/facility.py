@@ -14,11 +14,16 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions import errands, facilities, reports
-from mulin.apps.nearby.actions.facilities import VERB
-from mulin.apps.nearby.desk.facilities import build_map, needs, pressed, read_facts
+from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
+from mulin.apps.nearby.desk.facilities import (
+    build_facility_map_picker,
+    handle_map_click,
+    list_need_choices,
+    parse_facility_form,
+)
 from mulin.apps.nearby.desk.history import list_facility_history
-from mulin.apps.nearby.forms.desk import CheckForm, ErrandForm, FacilityForm, PictureForm
-from mulin.apps.nearby.rules.points import write_points
+from mulin.apps.nearby.forms.desk import ErrandForm, FacilityForm, FacilityPhotoForm, ReportCheckForm
+from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core import gate
 from mulin.core.notifications.setback_desk import (
     add_dependency_check,
@@ -36,14 +41,14 @@ from mulin.core.workbench import Action, Link, Record, serve_action, serve_recor
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def get_facility(request: Request, uuid: UUID) -> Facility:
+def get_editable_facility_or_404(request: Request, uuid: UUID) -> Facility:
     """Return a facility, raising 404 unless the viewer may change it."""
     row = gate.get_visible_or_404(Facility.objects.all(), request.viewer, "read", uuid=uuid)
     gate.require_permission(request.viewer, "change", row)
     return row
 
 
-def _build_record(row: Facility) -> Record:
+def _build_facility_record(row: Facility) -> Record:
     return Record(
         title=row.title,
         url=reverse("nearby:keep", args=[row.uuid]),
@@ -52,7 +57,7 @@ def _build_record(row: Facility) -> Record:
         facts="nearby/facility_facts.html",
         context=lambda: {
             "facility": row,
-            "category": dict(needs()).get(row.need, ""),
+            "category": dict(list_need_choices()).get(row.need, ""),
             "community": get_community_title(row.place_path),
             "hours": describe_opening_hours(parse_opening_hours(row.hours)),
             "reports": list(row.reports.filter(looked_at=None).order_by("at")),
@@ -63,18 +68,18 @@ def _build_record(row: Facility) -> Record:
     )
 
 
-def _build_actions(request: Request, row: Facility) -> dict[str, Action]:
+def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action]:
     how: dict[str, Any] = {"facility": row, "by": request.viewer, "now": timezone.now()}
     is_open = row.ends_on is None
 
-    def add_photo(form: PictureForm) -> None:
-        errands.add_picture(data=form.cleaned_data["photo"].read(), caption=form.cleaned_data["caption"], **how)
+    def add_photo(form: FacilityPhotoForm) -> None:
+        errands.add_facility_photo(data=form.cleaned_data["photo"].read(), caption=form.cleaned_data["caption"], **how)
 
     actions = {
         "looked": Action(
             _("核实报错"),
-            lambda form: reports.looked(**form.cleaned_data, **how),
-            CheckForm,
+            lambda form: reports.record_facility_check(**form.cleaned_data, **how),
+            ReportCheckForm,
             offered=row.reports.filter(looked_at=None).exists(),
             note=_("核实结果记入公开台账，居民写的原话随即删除。情况属实的，请接着编辑或停用设施。"),
             button=_("保存核实结果"),
@@ -88,7 +93,7 @@ def _build_actions(request: Request, row: Facility) -> dict[str, Action]:
             icon="plus",
         ),
         "add_picture": Action(
-            _("上传照片"), add_photo, PictureForm, note=_("照片会公开，请不要拍到人。"), icon="camera"
+            _("上传照片"), add_photo, FacilityPhotoForm, note=_("照片会公开，请不要拍到人。"), icon="camera"
         ),
         "close": Action(
             _("停用设施"),
@@ -111,24 +116,26 @@ def _build_actions(request: Request, row: Facility) -> dict[str, Action]:
 def _edit_facility(request: Request, row: Facility, record: Record) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     home = Place.objects.filter(path=get_community_path(row.place_path)).first()
-    shown = build_map(request, load_walking_map(now), home, row)
-    first = {name: getattr(row, name) for name in facilities.EDITED}
+    shown = build_facility_map_picker(request, load_walking_map(now), home, row)
+    first = {name: getattr(row, name) for name in facilities.EDITABLE_FIELDS}
     first["hours"] = describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
-    first |= {"community": home.code if home else "", "based_on": facilities.version(row)}
-    first["points"] = write_points([row.point] if row.point else [])
-    mine = list_permitted_communities(viewer, VERB)
-    form = FacilityForm(request.POST or None, communities=mine, needs=needs(), mapped=bool(shown), initial=first)
+    first |= {"community": home.code if home else "", "based_on": facilities.compute_facility_version(row)}
+    first["points"] = format_map_points([row.point] if row.point else [])
+    mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    form = FacilityForm(
+        request.POST or None, communities=mine, needs=list_need_choices(), mapped=bool(shown), initial=first
+    )
     status = 200
-    if not pressed(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, shown) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
-            based_on, facts = form.cleaned_data["based_on"], read_facts(form.cleaned_data)
+            based_on, facts = form.cleaned_data["based_on"], parse_facility_form(form.cleaned_data)
             with refusal_as_form_error(form):
-                facilities.change_facility(facility=row, said=facts, by=viewer, now=now, based_on=based_on)
+                facilities.update_facility(facility=row, said=facts, by=viewer, now=now, based_on=based_on)
                 messages.success(request, _("已保存。"))
                 warn_of_broken_arrangements(request, [row])
                 return redirect(record.url)
-            update_form_version(form, facilities.version(row))
+            update_form_version(form, facilities.compute_facility_version(row))
     context = {
         "form": form,
         "placing": shown,
@@ -140,49 +147,49 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
     return render(request, "nearby/facility_form.html", context, status=status)
 
 
-@declare_page_access(verb=VERB, post=True)
-def show_facility(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def show_facility_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's staff page; a submitted form that names no action edits the facility."""
-    row = get_facility(request, uuid)
-    record, name = _build_record(row), get_requested_action(request)
+    row = get_editable_facility_or_404(request, uuid)
+    record, name = _build_facility_record(row), get_requested_action(request)
     if name == "edit" or (request.method == "POST" and not name):
         return _edit_facility(request, row, record)
-    actions, edit = _build_actions(request, row), Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
+    actions, edit = _build_facility_actions(request, row), Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
     links = [edit, Link(_("预览公开页面"), reverse("nearby:facility", args=[uuid]), "eye")]
     next_step = next((name for name in ("looked", "reopen") if actions[name].offered), edit)
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@declare_page_access(verb=VERB, post=True)
-def change_facility(request: Request, uuid: UUID, name: str) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def serve_facility_action(request: Request, uuid: UUID, name: str) -> HttpResponse:
     """Serve one action of a facility's staff page at its own URL."""
-    row = get_facility(request, uuid)
-    return serve_action(request, _build_record(row), _build_actions(request, row)[name])
+    row = get_editable_facility_or_404(request, uuid)
+    return serve_action(request, _build_facility_record(row), _build_facility_actions(request, row)[name])
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def delete_errand(request: Request, uuid: UUID, errand: UUID) -> HttpResponse:
     """Ask for confirmation, then delete one of a facility's errands."""
-    row = get_facility(request, uuid)
+    row = get_editable_facility_or_404(request, uuid)
     found = get_object_or_404(row.errands, uuid=errand)
     action = Action(
         _("删除办事项目"),
-        lambda _form: errands.drop_errand(errand=found, by=request.viewer, now=timezone.now()),
+        lambda _form: errands.remove_errand(errand=found, by=request.viewer, now=timezone.now()),
         note=_("“%(name)s”和所需材料都会删除，居民不再查得到。") % {"name": found.title},
         success=_("已删除。"),
     )
-    return serve_action(request, _build_record(row), action)
+    return serve_action(request, _build_facility_record(row), action)
 
 
-@declare_page_access(verb=VERB, post=True)
-def delete_picture(request: Request, uuid: UUID, picture: UUID) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def delete_facility_photo(request: Request, uuid: UUID, picture: UUID) -> HttpResponse:
     """Ask for confirmation, then delete a facility's photo and its file."""
-    row = get_facility(request, uuid)
+    row = get_editable_facility_or_404(request, uuid)
     found = get_object_or_404(row.pictures.select_related("file__thread"), file__uuid=picture)
     action = Action(
         _("删除照片"),
-        lambda _form: errands.drop_picture(picture=found, by=request.viewer, now=timezone.now()),
+        lambda _form: errands.remove_facility_photo(picture=found, by=request.viewer, now=timezone.now()),
         note=_("照片连同文件一起删除，无法恢复。"),
         success=_("已删除。"),
     )
-    return serve_action(request, _build_record(row), action)
+    return serve_action(request, _build_facility_record(row), action)

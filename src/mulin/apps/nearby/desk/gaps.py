@@ -16,14 +16,19 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, npgettext, pgettext_lazy
 
 from mulin.apps.nearby import map_svg
-from mulin.apps.nearby.desk.facilities import link_overview
+from mulin.apps.nearby.desk.facilities import build_overview_link
 from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.queries import circle, gates, people, quality
-from mulin.apps.nearby.queries.circle import Answer
-from mulin.apps.nearby.queries.gaps import Gap, gaps, inside, lacks
+from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.queries.gaps import (
+    ServiceGap,
+    compute_need_shortfalls,
+    find_service_gaps,
+    select_buildings_within,
+)
 from mulin.apps.nearby.rules.paces import OLD, PACES
-from mulin.apps.nearby.table import gap_table
-from mulin.apps.nearby.views.around import asked
+from mulin.apps.nearby.table import build_gap_export_rows
+from mulin.apps.nearby.views.around import parse_walk_options
 from mulin.core import gate
 from mulin.core.bars import render_bar_list
 from mulin.core.exports import NOBODY
@@ -46,33 +51,40 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-VERB = "map.edit"
-UNCOUNTED = gettext_lazy("还算不出来：有人住的楼都没有定位。社工可以补上位置。")
+MAP_EDIT_PERMISSION = "map.edit"
+NO_POSITIONS_MESSAGE = gettext_lazy("还算不出来：有人住的楼都没有定位。社工可以补上位置。")
 
 
-def paths(viewer: Viewer) -> list[str]:
+def list_editable_place_paths(viewer: Viewer) -> list[str]:
     """Return the paths of the places where the viewer may edit the map."""
-    return [grant.path for grant in viewer.grants if grant.verb == VERB]
+    return [grant.path for grant in viewer.grants if grant.verb == MAP_EDIT_PERMISSION]
 
 
-def _answer(request: Request, now: datetime) -> Answer | None:
+def _find_walking_times(request: Request, now: datetime) -> WalkingTimes | None:
     known = load_walking_map(now)
-    return circle.answer(known, asked(request).pace) if known else None
+    return circle.compute_walking_times(known, parse_walk_options(request).pace) if known else None
 
 
-def _list_faults(known: WalkingMap, viewer: Viewer) -> list[quality.Fault]:
-    return [*quality.not_connected(known, viewer), *quality.marks_without_a_way(known, viewer)]
+def _list_map_faults(known: WalkingMap, viewer: Viewer) -> list[quality.MapFault]:
+    return [*quality.list_disconnected_places(known, viewer), *quality.list_unapplied_corrections(known, viewer)]
 
 
-@declare_page_access(verb=VERB)
-def overview(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def show_coverage_overview(request: Request) -> HttpResponse:
     """Show how many residents lack each service, the open error reports and the map's missing data."""
     viewer, now = request.viewer, timezone.now()
-    known, today = _answer(request, now), to_local_date(now)
+    known, today = _find_walking_times(request, now), to_local_date(now)
     waiting = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
-    want, found = asked(request), lacks(known, people.behind(known.ground, now), paths(viewer)) if known else []
+    want, found = (
+        parse_walk_options(request),
+        compute_need_shortfalls(
+            known, people.count_residents_by_building(known.ground, now), list_editable_place_paths(viewer)
+        )
+        if known
+        else [],
+    )
     context = {
-        "uncounted": UNCOUNTED,
+        "uncounted": NO_POSITIONS_MESSAGE,
         "may_upload": viewer.can_somewhere("rules.set"),
         "mapped": known is not None,
         "left_out": quality.list_unplaced_facilities(viewer, today).count() if known and known.ground.unplaced else 0,
@@ -89,43 +101,46 @@ def overview(request: Request) -> HttpResponse:
         "total": found[0].total if found else 0,
         "reports": waiting.order_by("at")[:8],
         "reported": waiting.values("facility").distinct().count(),
-        "facilities": Facility.objects.filter(viewer.build_scope_filter(VERB))
+        "facilities": Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
         .filter(build_in_force_filter(today))
         .count(),
-        "unconnected": len(_list_faults(known.ground, viewer)) if known else 0,
-        "nowhere": quality.buildings_without_a_point(viewer).count(),
-        "to_ask": quality.to_ask(viewer, today).count(),
+        "unconnected": len(_list_map_faults(known.ground, viewer)) if known else 0,
+        "nowhere": quality.list_unplaced_buildings(viewer).count(),
+        "to_ask": quality.list_facilities_to_check(viewer, today).count(),
     }
     return render(request, "nearby/overview.html", context)
 
 
-def _need(known: Answer, code: str) -> Need:
+def _get_need_or_404(known: WalkingTimes, code: str) -> Need:
     found = next((need for need in known.ground.needs if need.code == code), None)
     if found is None:
         raise Http404
     return found
 
 
-def _list_paces() -> list[ListTab]:
+def _build_pace_tabs() -> list[ListTab]:
     return [ListTab(name, "?" if code == OLD else f"?pace={code}") for code, name in PACES.items()]
 
 
-@declare_page_access(verb=VERB)
-def gap_list(request: Request, need: str) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def list_service_gaps(request: Request, need: str) -> HttpResponse:
     """List the compounds that have no facility of one kind within a ten-minute walk."""
-    viewer, now, query = request.viewer, timezone.now(), asked(request).query
-    if (known := _answer(request, now)) is None:
+    viewer, now, query = request.viewer, timezone.now(), parse_walk_options(request).query
+    if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
-    wanted = _need(known, need)
-    residents = people.behind(known.ground, now)
-    found, counted = gaps(known, residents, paths(viewer), need), residents[inside(known, paths(viewer))].any()
+    wanted = _get_need_or_404(known, need)
+    residents = people.count_residents_by_building(known.ground, now)
+    found, counted = (
+        find_service_gaps(known, residents, list_editable_place_paths(viewer), need),
+        residents[select_buildings_within(known, list_editable_place_paths(viewer))].any(),
+    )
     parts = {row.path: row for row in Place.objects.filter(path__in=[gap.part for gap in found])}
 
-    def name(gap: Gap) -> Cell:
+    def name(gap: ServiceGap) -> Cell:
         part = parts[gap.part]
         return Cell(part.title, reverse("nearby:gap", args=[need, part.uuid]) + query, get_community_title(gap.part))
 
-    def straight(gap: Gap) -> Cell:
+    def straight(gap: ServiceGap) -> Cell:
         text = _("%(m)s 米") % {"m": gap.straight_m} if gap.straight_m >= 0 else "—"
         return Cell(text, tags=((_("需绕行"), "gold"),) if gap.walled else ())
 
@@ -134,9 +149,9 @@ def gap_list(request: Request, need: str) -> HttpResponse:
     listing = Listing(
         title=_("服务盲区：%(need)s") % {"need": wanted.title},
         subtitle=ngettext("%(n)s 人步行十分钟到不了", "%(n)s 人步行十分钟到不了", n) % {"n": n} if counted else "",
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=found,
-        views=_list_paces(),
+        views=_build_pace_tabs(),
         filters=[
             ChoiceFilter(
                 "community",
@@ -155,44 +170,48 @@ def gap_list(request: Request, need: str) -> HttpResponse:
             Column(_("步行时间"), lambda gap: render_to_string("nearby/span.html", {"gap": gap}), sort="nearest"),
             Column(_("直线距离"), straight, sort="straight_m"),
         ],
-        export=Export(NOBODY, gap_table),
+        export=Export(NOBODY, build_gap_export_rows),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
-        empty=_("楼在地图上的，人人都走得到") if counted else UNCOUNTED,
+        empty=_("楼在地图上的，人人都走得到") if counted else NO_POSITIONS_MESSAGE,
     )
-    left_out = sum(row.need == need and viewer.can(VERB, row.place_path) for row in known.ground.unplaced)
+    left_out = sum(
+        row.need == need and viewer.can(MAP_EDIT_PERMISSION, row.place_path) for row in known.ground.unplaced
+    )
     return serve_list(request, listing, "nearby/gap_list.html", {"left_out": left_out})
 
 
-@declare_page_access(verb=VERB)
-def gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     """Show one underserved compound: its buildings, the nearest facility, and the effect of a new gate."""
     viewer, now = request.viewer, timezone.now()
-    if (known := _answer(request, now)) is None:
+    if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
-    wanted = _need(known, need)
+    wanted = _get_need_or_404(known, need)
     part = gate.get_visible_or_404(
-        Place.objects.filter(viewer.build_scope_filter(VERB, "path")), viewer, "read", uuid=uuid
+        Place.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path")), viewer, "read", uuid=uuid
     )
-    mine = people.behind(known.ground, now)
-    found = next((one for one in gaps(known, mine, [part.path], need) if one.part == part.path), None)
-    through = gates.try_gate(known, mine, found, need) if found else None
+    mine = people.count_residents_by_building(known.ground, now)
+    found = next((one for one in find_service_gaps(known, mine, [part.path], need) if one.part == part.path), None)
+    through = gates.simulate_new_gate(known, mine, found, need) if found else None
     names = Place.objects.filter(path__in=[known.ground.buildings[at] for at in found.buildings] if found else [])
     context = {
-        "want": asked(request),
+        "want": parse_walk_options(request),
         "need": wanted,
         "part": part,
         "gap": found,
-        "uncounted": "" if mine[inside(known, [part.path])].any() else UNCOUNTED,
+        "uncounted": "" if mine[select_buildings_within(known, [part.path])].any() else NO_POSITIONS_MESSAGE,
         "buildings": names.order_by("pk"),
         "gate": through,
         "from": names.filter(path=known.ground.buildings[through.building]).first() if through else None,
         "to": known.ground.facilities[through.facility] if through else None,
-        "map": map_svg.gap(known.ground, found.buildings, known.numbers[need], through, label=_("没有的楼和最近的地方"))
+        "map": map_svg.draw_service_gap(
+            known.ground, found.buildings, known.numbers[need], through, label=_("没有的楼和最近的地方")
+        )
         if found
         else "",
         "credit": known.ground.credit,
     }
-    query = asked(request).query
+    query = parse_walk_options(request).query
     parent = Link(_("服务盲区：%(need)s") % {"need": wanted.title}, reverse("nearby:gaps", args=[need]) + query)
     record = Record(
         title=format_full_address(part),
@@ -209,23 +228,23 @@ def gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, next_step=study if found else "", links=links)
 
 
-def _link_facility(row: Facility) -> Cell:
+def _build_facility_link_cell(row: Facility) -> Cell:
     return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path))
 
 
-def _list_unknown_facts(row: Facility) -> Cell:
+def _build_missing_details_cell(row: Facility) -> Cell:
     missing = [label for label, value in ((_("开放时间"), row.hours), (_("无障碍"), row.step_free)) if not value]
     return Cell(_("、").join(missing))
 
 
-@declare_page_access(verb=VERB)
-def map_quality(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def show_map_quality(request: Request) -> HttpResponse:
     """List the map's missing or doubtful data in four tabs."""
     viewer, known, today = request.viewer, load_walking_map(timezone.now()), to_local_date(timezone.now())
     if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
         return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
-    faults, unplaced = _list_faults(known, viewer) if known else [], quality.list_unplaced_facilities(viewer, today)
-    nowhere, to_ask = quality.buildings_without_a_point(viewer), quality.to_ask(viewer, today)
+    faults, unplaced = _list_map_faults(known, viewer) if known else [], quality.list_unplaced_facilities(viewer, today)
+    nowhere, to_ask = quality.list_unplaced_buildings(viewer), quality.list_facilities_to_check(viewer, today)
     places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
 
     def name_place(place: Place) -> Cell:
@@ -237,7 +256,7 @@ def map_quality(request: Request) -> HttpResponse:
     placing = [Column(_("操作"), link_placing, exported=False)] if known else []
 
     def name_fault(fault: Any) -> Cell:
-        return _link_facility(fault.facility) if fault.facility else name_place(places[fault.path])
+        return _build_facility_link_cell(fault.facility) if fault.facility else name_place(places[fault.path])
 
     tables: dict[str, tuple[Any, list[Column]]] = {
         "": (
@@ -258,7 +277,7 @@ def map_quality(request: Request) -> HttpResponse:
         "unplaced": (
             unplaced,
             [
-                Column(pgettext_lazy("kind", "设施"), _link_facility, sort="name"),
+                Column(pgettext_lazy("kind", "设施"), _build_facility_link_cell, sort="name"),
                 Column(gettext_lazy("信息来源"), lambda row: Cell(row.source, style="wraps")),
                 *placing,
             ],
@@ -266,8 +285,8 @@ def map_quality(request: Request) -> HttpResponse:
         "ask": (
             to_ask,
             [
-                Column(pgettext_lazy("kind", "设施"), _link_facility, sort="name"),
-                Column(gettext_lazy("缺少的信息"), _list_unknown_facts),
+                Column(pgettext_lazy("kind", "设施"), _build_facility_link_cell, sort="name"),
+                Column(gettext_lazy("缺少的信息"), _build_missing_details_cell),
                 Column(gettext_lazy("最近核实"), "checked_on", sort="checked_on"),
             ],
         ),
@@ -275,7 +294,7 @@ def map_quality(request: Request) -> HttpResponse:
     rows, columns = tables.get(request.GET.get("view", ""), tables[""])
     listing = Listing(
         title=gettext_lazy("地图数据质量"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=rows,
         columns=columns,
         views=[

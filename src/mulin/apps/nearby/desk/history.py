@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.nearby.actions.acts import KIND
-from mulin.apps.nearby.models import Noticed
+from mulin.apps.nearby.models import ReportedProblem
 from mulin.core.access import naming
 from mulin.core.places.models import Facility
 from mulin.core.records.models import Entry
@@ -26,12 +26,12 @@ STEPS = {
     "errand_listed": (pgettext_lazy("history", "新增办事项目"), "plus", "errand"),
     "errand_dropped": (pgettext_lazy("history", "删除办事项目"), "trash-2", "errand"),
 }
-NEWEST = 50
+MAX_ENTRIES = 50
 
 
-def _describe(fact: str, facts: dict[str, Any]) -> str:
+def _describe_entry_detail(fact: str, facts: dict[str, Any]) -> str:
     if fact == "what":
-        return str(Noticed(facts[fact]).label)
+        return str(ReportedProblem(facts[fact]).label)
     if fact == "right":
         return _("情况属实") if facts[fact] else _("情况不属实")
     return str(facts.get(fact, ""))
@@ -40,13 +40,13 @@ def _describe(fact: str, facts: dict[str, Any]) -> str:
 def list_facility_history(facility: Facility) -> list[TimelineItem]:
     """Return a facility's timeline, newest first; an imported facility's begins with its source."""
     rows = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
-    entries = list(rows.order_by("-seq")[:NEWEST])
+    entries = list(rows.order_by("-seq")[:MAX_ENTRIES])
     names, items = naming.get_public_actor_names(entry.actor for entry in entries), []
     for entry in entries:
         title, icon, fact = STEPS[entry.verb]
-        text, tone = _describe(fact, json.loads(entry.payload)), "gold" if fact == "what" else ""
+        text, tone = _describe_entry_detail(fact, json.loads(entry.payload)), "gold" if fact == "what" else ""
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
     # An imported facility has no opening entry of its own, so one is made from its source.
-    if len(entries) < NEWEST and not (entries and entries[-1].verb == "place_opened"):
+    if len(entries) < MAX_ENTRIES and not (entries and entries[-1].verb == "place_opened"):
         items.append(TimelineItem(None, STEPS["place_opened"][0], text=facility.source, icon="map-pin"))
     return items

@@ -14,12 +14,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions import map_files
-from mulin.apps.nearby.actions.map_files import VERB
-from mulin.apps.nearby.forms.map_files import AreaForm, UploadForm, VersionForm
-from mulin.apps.nearby.map_preview import build_preview
+from mulin.apps.nearby.actions.map_files import SET_RULES_PERMISSION
+from mulin.apps.nearby.forms.map_files import MapAreaForm, MapUploadForm, VersionForm
+from mulin.apps.nearby.map_preview import build_map_preview
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.queries.map_features import load_features
-from mulin.apps.nearby.rules.points import read_points
+from mulin.apps.nearby.queries.map_features import load_map_features
+from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.core import gate, storage
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
@@ -29,15 +29,15 @@ from mulin.core.places.models import Survey
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.workbench import Action, Link, Record, serve_record
 
-NEWEST = 20
+MAX_LISTED_FILES = 20
 
 
-def _find_job(row: MapFile, viewer: Viewer) -> Job | None:
-    return gate.filter_visible(Job.objects.filter(key=map_files.build_job_key(row)), viewer, "list").first()
+def _find_map_job(row: MapFile, viewer: Viewer) -> Job | None:
+    return gate.filter_visible(Job.objects.filter(key=map_files.build_map_job_key(row)), viewer, "list").first()
 
 
-def _find_progress(row: MapFile, viewer: Viewer) -> str:
-    job = _find_job(row, viewer)
+def _get_progress_url(row: MapFile, viewer: Viewer) -> str:
+    job = _find_map_job(row, viewer)
     return reverse("jobs:progress", args=[job.uuid]) if job else reverse("nearby:map_file", args=[row.uuid])
 
 
@@ -47,7 +47,7 @@ def _refuse_large_file(request: Request) -> HttpResponse:
 
 
 @allow_large_file(map_files.MEGABYTES, _refuse_large_file)
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=SET_RULES_PERMISSION, post=True)
 def show_maps(request: Request) -> HttpResponse:
     """Show the map in use and the uploaded map files."""
     viewer, whole = request.viewer, find_subdistrict()
@@ -56,12 +56,12 @@ def show_maps(request: Request) -> HttpResponse:
         MapFile.objects.defer("data", "settlements", "features").order_by("-pk"), viewer, "list"
     )
     actions = {}
-    if whole and viewer.can(VERB, whole.path):
+    if whole and viewer.can(SET_RULES_PERMISSION, whole.path):
         how: dict[str, Any] = {"place": whole, "by": viewer, "now": timezone.now()}
         actions["upload"] = Action(
             _("上传地图"),
-            lambda form: _find_progress(map_files.upload_map(**form.cleaned_data, **how), viewer),
-            UploadForm,
+            lambda form: _get_progress_url(map_files.upload_map(**form.cleaned_data, **how), viewer),
+            MapUploadForm,
             note=_("上传以后先看预览，确认启用才生效。图上的设施和楼栋位置，启用以后再挑着用。"),
             success="",
             icon="upload",
@@ -69,7 +69,7 @@ def show_maps(request: Request) -> HttpResponse:
         )
         actions["take_back"] = Action(
             _("撤销当前地图"),
-            lambda form: map_files.take_back_map(survey=form.cleaned_data["seen"], **how),
+            lambda form: map_files.revert_to_previous_map(survey=form.cleaned_data["seen"], **how),
             partial(VersionForm, initial={"seen": current.pk if current else 0}),
             offered=current is not None,
             note=_("回到上一份地图；没有上一份的，不再显示步行时间。楼栋和设施的位置不变。这份地图以后可以再启用。"),
@@ -80,12 +80,16 @@ def show_maps(request: Request) -> HttpResponse:
         title=_("地图文件"),
         url=reverse("nearby:maps"),
         template="nearby/maps.html",
-        context=lambda: {"current": current, "files": files[:NEWEST], "places": viewer.can_somewhere("map.edit")},
+        context=lambda: {
+            "current": current,
+            "files": files[:MAX_LISTED_FILES],
+            "places": viewer.can_somewhere("map.edit"),
+        },
     )
     return serve_record(request, record, actions, next_step="upload")
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=SET_RULES_PERMISSION, post=True)
 def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     """Show the preview of an uploaded map, or what is wrong with it."""
     viewer, listed = request.viewer, reverse("nearby:maps")
@@ -93,7 +97,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
     unused = row.survey_id is None
     area = {"where": row.where, "radius_km": row.radius_km}
-    area["coordinates"] = CoordinateSystem.WGS84 if read_points(row.where) else ""
+    area["coordinates"] = CoordinateSystem.WGS84 if parse_map_points(row.where) else ""
 
     def adopt(form: VersionForm) -> str:
         map_files.adopt_map(based_on=form.cleaned_data["seen"], **how)
@@ -115,8 +119,8 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "clip": Action(
             _("调整范围"),
-            lambda form: _find_progress(map_files.clip_again(**form.cleaned_data, **how), viewer),
-            partial(AreaForm, initial=area),
+            lambda form: _get_progress_url(map_files.reclip_map_file(**form.cleaned_data, **how), viewer),
+            partial(MapAreaForm, initial=area),
             offered=unused and row.state != MapFile.BROKEN and storage.get_file_size(row.stored_as) > 0,
             note=_("不用重新上传，按新的范围再读一遍。"),
             success="",
@@ -138,9 +142,9 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         template="nearby/map_file.html",
         context=lambda: {
             "file": row,
-            "preview": partial(build_preview, row) if row.state == MapFile.READY else None,
-            "features": partial(load_features, row.features),
-            "job": _find_job(row, viewer) if row.state == MapFile.READING else None,
+            "preview": partial(build_map_preview, row) if row.state == MapFile.READY else None,
+            "features": partial(load_map_features, row.features),
+            "job": _find_map_job(row, viewer) if row.state == MapFile.READING else None,
         },
     )
     again = Link(_("重新上传"), f"{listed}?do=upload", "upload")

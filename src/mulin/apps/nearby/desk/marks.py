@@ -14,11 +14,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.nearby.actions import marks
-from mulin.apps.nearby.actions.marks import VERB
-from mulin.apps.nearby.desk.facilities import link_overview, pressed
-from mulin.apps.nearby.desk.placing import find_middle, placing
-from mulin.apps.nearby.forms.desk import MarkForm
-from mulin.apps.nearby.queries.mark_preview import preview
+from mulin.apps.nearby.actions.marks import MAP_EDIT_PERMISSION
+from mulin.apps.nearby.desk.facilities import build_overview_link, handle_map_click
+from mulin.apps.nearby.desk.placing import build_map_picker, compute_map_centre
+from mulin.apps.nearby.forms.desk import MapCorrectionForm
+from mulin.apps.nearby.queries.mark_preview import preview_map_correction
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
@@ -44,35 +44,36 @@ from mulin.core.workbench import (
     serve_list,
 )
 
-WANTS = {EditKind.GATE.value: "hours", EditKind.PATH.value: "steps"}  # fields that only one kind has
+KIND_SPECIFIC_FIELDS = {EditKind.GATE.value: "hours", EditKind.PATH.value: "steps"}  # fields that only one kind has
 
 
-def _name_mark(row: WayEdit) -> str:
+def _format_correction_name(row: WayEdit) -> str:
     return f"{row.get_kind_display()} {row.name}".strip()
 
 
-@declare_page_access(verb=VERB)
-def mark_list(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def list_map_corrections(request: Request) -> HttpResponse:
     """List the map corrections in force today."""
     viewer = request.viewer
-    rows = WayEdit.objects.filter(viewer.build_scope_filter(VERB)).filter(
+    rows = WayEdit.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
         build_in_force_filter(to_local_date(timezone.now()))
     )
     listing = Listing(
         title=gettext_lazy("路网标注"),
         subtitle=_("地图上没有的门、小路、坡道和施工"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=rows.order_by("place_path", "-pk"),
         filters=[
             SearchFilter(_("名称"), ["name", "source"], storable=True),
             ChoiceFilter("kind", _("类别"), EditKind.choices),
-            build_community_filter(viewer, VERB),
+            build_community_filter(viewer, MAP_EDIT_PERMISSION),
         ],
         columns=[
             Column(
                 gettext_lazy("标注"),
                 lambda row: Cell(
-                    _name_mark(row), note=describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
+                    _format_correction_name(row),
+                    note=describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
                 ),
                 sort="kind",
             ),
@@ -91,22 +92,24 @@ def mark_list(request: Request) -> HttpResponse:
     return serve_list(request, listing, "nearby/marks.html", {"kinds": EditKind.choices})
 
 
-@declare_page_access(verb=VERB, post=True)
-def new(request: Request, kind: str) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def start_map_correction(request: Request, kind: str) -> HttpResponse:
     """Show the form for a map correction, preview its effect on walking times, and save it."""
     viewer, now = request.viewer, timezone.now()
-    known, mine = load_walking_map(now), list_permitted_communities(viewer, VERB)
+    known, mine = load_walking_map(now), list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     if kind not in EditKind.values:
         raise Http404
     if known is None:
         return render(request, "nearby/no_ways.html")
     near: Place | None = mine.filter(code=request.POST.get("community", "").replace("\x00", "")).first() or mine.first()
-    shown = placing(known, request.POST, start=find_middle(known, near), points=[], many=kind == EditKind.PATH)
-    form = MarkForm(request.POST or None, communities=mine, initial={"community": near.code if near else ""})
-    for name in {"hours", "steps"} - {WANTS.get(kind)}:
+    shown = build_map_picker(
+        known, request.POST, start=compute_map_centre(known, near), points=[], many=kind == EditKind.PATH
+    )
+    form = MapCorrectionForm(request.POST or None, communities=mine, initial={"community": near.code if near else ""})
+    for name in {"hours", "steps"} - {KIND_SPECIFIC_FIELDS.get(kind)}:
         del form.fields[name]
     status, effect = 200, None
-    only_the_map = pressed(request, form, shown)
+    only_the_map = handle_map_click(request, form, shown)
     # The button carries what was previewed, so a point or hour changed afterwards is previewed again.
     seen = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
     if not only_the_map and request.method == "POST":
@@ -116,10 +119,12 @@ def new(request: Request, kind: str) -> HttpResponse:
             home = data.pop("community")
             with refusal_as_form_error(form):
                 asked = {name: data[name] for name in ("hours", "steps") if name in data}
-                marks.check_points(kind, data["points"])
-                effect = preview(known, WayEdit(kind=kind, points=json.dumps(data["points"]), **asked), now=now)
+                marks.require_enough_points(kind, data["points"])
+                effect = preview_map_correction(
+                    known, WayEdit(kind=kind, points=json.dumps(data["points"]), **asked), now=now
+                )
                 if request.POST.get("seen", seen) == seen:
-                    marks.mark(kind=kind, place_path=home.path, by=viewer, now=now, **data)
+                    marks.add_map_correction(kind=kind, place_path=home.path, by=viewer, now=now, **data)
                     messages.success(request, _("已保存标注，步行时间已重新计算。"))
                     return redirect("nearby:marks")
                 status = 200
@@ -131,17 +136,17 @@ def new(request: Request, kind: str) -> HttpResponse:
     return render(request, "nearby/mark_new.html", context, status=status)
 
 
-@declare_page_access(verb=VERB, post=True)
-def end(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def confirm_map_correction_end(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then end a map correction."""
     row = gate.get_visible_or_404(WayEdit.objects.all(), request.viewer, "read", uuid=uuid)
     gate.require_permission(request.viewer, "change", row)
     action = Action(
         _("删除标注"),
-        lambda _form: marks.unmark(row=row, by=request.viewer, now=timezone.now()),
-        note=_("“%(name)s”从今天起不再生效，步行时间重新计算。") % {"name": _name_mark(row)},
+        lambda _form: marks.end_map_correction(row=row, by=request.viewer, now=timezone.now()),
+        note=_("“%(name)s”从今天起不再生效，步行时间重新计算。") % {"name": _format_correction_name(row)},
         success=_("已删除。"),
     )
     return serve_action(
-        request, ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=link_overview()), action
+        request, ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=build_overview_link()), action
     )

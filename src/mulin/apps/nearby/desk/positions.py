@@ -14,10 +14,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby import map_svg
-from mulin.apps.nearby.actions.facilities import VERB
-from mulin.apps.nearby.actions.positions import place_building, place_facility
-from mulin.apps.nearby.desk.placing import Placing, find_middle, placing
-from mulin.apps.nearby.rules.points import Point, read_points
+from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
+from mulin.apps.nearby.actions.positions import set_building_position, set_facility_position
+from mulin.apps.nearby.desk.placing import MapPicker, build_map_picker, compute_map_centre
+from mulin.apps.nearby.rules.points import Point, parse_map_points
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
@@ -33,16 +33,16 @@ DIRECTIONS = {"north": (0, 1), "south": (0, -1), "east": (1, 0), "west": (-1, 0)
 STEPS_TO_EDGE = 5
 
 
-def _list_rows(viewer: Viewer, today: date) -> list[Row]:
+def _list_buildings_and_facilities(viewer: Viewer, today: date) -> list[Row]:
     """Return the viewer's buildings in house number order, then their facilities."""
-    buildings = Place.objects.filter(viewer.build_scope_filter(VERB, "path"), kind=Kind.BUILDING).select_related(
-        "parent"
-    )
+    buildings = Place.objects.filter(
+        viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path"), kind=Kind.BUILDING
+    ).select_related("parent")
     # Ordering by length first puts building 2 before building 10.
     buildings = buildings.defer("shape", "parent__shape").order_by("parent__path", Length("code"), "code")
-    facilities = Facility.objects.filter(viewer.build_scope_filter(VERB), build_in_force_filter(today)).order_by(
-        "place_path", "need", "pk"
-    )
+    facilities = Facility.objects.filter(
+        viewer.build_scope_filter(MAP_EDIT_PERMISSION), build_in_force_filter(today)
+    ).order_by("place_path", "need", "pk")
     return [*gate.filter_visible(buildings, viewer, "list"), *gate.filter_visible(facilities, viewer, "list")]
 
 
@@ -50,40 +50,40 @@ def _get_point(row: Row) -> Point | None:
     return None if row.lon_e7 is None or row.lat_e7 is None else (row.lon_e7, row.lat_e7)
 
 
-def _get_home(row: Row) -> str:
+def _get_community_path(row: Row) -> str:
     return get_community_path(row.path if isinstance(row, Place) else row.place_path)
 
 
-def _name_row(row: Row) -> str:
+def _format_row_name(row: Row) -> str:
     return f"{row.parent.title} {row.title}" if isinstance(row, Place) and row.parent else row.title
 
 
-def _build_url(row: Row, **view: object) -> str:
+def _build_positioning_url(row: Row, **view: object) -> str:
     return f"{reverse('nearby:place')}?{urlencode({'row': row.uuid, **view})}"
 
 
-def _move_pin(shown: Placing, direction: str) -> None:
+def _move_pin(shown: MapPicker, direction: str) -> None:
     """Move the pin one step, starting from the centre if there is none yet; the map follows it."""
     east, north = (axis * shown.half / STEPS_TO_EDGE for axis in DIRECTIONS[direction])
-    x, y = map_svg.spot_of(shown.ground, *(shown.points or [shown.middle])[0])
-    shown.middle = map_svg.point_of(shown.ground, (x + east, y + north))
+    x, y = map_svg.project_to_metres(shown.ground, *(shown.points or [shown.middle])[0])
+    shown.middle = map_svg.unproject_from_metres(shown.ground, (x + east, y + north))
     shown.points = [shown.middle]
 
 
 def _save_point(row: Row, point: Point | None, viewer: Viewer) -> None:
     if isinstance(row, Place):
-        place_building(building=row, point=point, by=viewer, now=timezone.now())
+        set_building_position(building=row, point=point, by=viewer, now=timezone.now())
     else:
-        place_facility(facility=row, point=point, by=viewer, now=timezone.now())
+        set_facility_position(facility=row, point=point, by=viewer, now=timezone.now())
 
 
-@declare_page_access(verb=VERB, post=True)
-def place_row(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def edit_map_position(request: Request) -> HttpResponse:
     """Show one building or facility on the map; saving leads to the next one without a position."""
     viewer, now, sent = request.viewer, timezone.now(), request.POST
     if (known := load_walking_map(now)) is None:
         return render(request, "nearby/no_ways.html")
-    rows, asked = _list_rows(viewer, to_local_date(now)), request.GET.get("row", "")
+    rows, asked = _list_buildings_and_facilities(viewer, to_local_date(now)), request.GET.get("row", "")
     waiting = [one for one in rows if not _get_point(one)]
     row = next((one for one in rows if str(one.uuid) == asked), None) if asked else next(iter(waiting or rows), None)
     if row is None and asked:
@@ -93,8 +93,8 @@ def place_row(request: Request) -> HttpResponse:
         return redirect("nearby:overview")
     point, at = _get_point(row), rows.index(row)
     following = next((one for one in (*rows[at + 1 :], *rows[:at]) if not _get_point(one)), None)
-    start = point or find_middle(known, find_community_of_path(_get_home(row)))
-    shown = placing(known, sent or request.GET, start=start, points=[point] if point else [])
+    start = point or compute_map_centre(known, find_community_of_path(_get_community_path(row)))
+    shown = build_map_picker(known, sent or request.GET, start=start, points=[point] if point else [])
     with catch_refusal() as tried:
         if sent.get("move") in DIRECTIONS:
             _move_pin(shown, sent["move"])
@@ -103,25 +103,29 @@ def place_row(request: Request) -> HttpResponse:
                 shown.middle = shown.points[0]
         elif sent.get("clear"):
             _save_point(row, None, viewer)
-            messages.success(request, _("已取消定位：%(name)s。") % {"name": _name_row(row)})
-            return redirect(_build_url(row, at=shown.at, half=shown.half))
+            messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_row_name(row)})
+            return redirect(_build_positioning_url(row, at=shown.at, half=shown.half))
         elif request.method == "POST":
-            require(len(read_points(sent.get("points", "")) or []) == 1, _("请先在地图上点一下，再保存。"))
+            require(len(parse_map_points(sent.get("points", "")) or []) == 1, _("请先在地图上点一下，再保存。"))
             _save_point(row, shown.points[0], viewer)
-            messages.success(request, _("已定位：%(name)s。") % {"name": _name_row(row)})
+            messages.success(request, _("已定位：%(name)s。") % {"name": _format_row_name(row)})
             if following is None:
-                return redirect(_build_url(row))
-            return redirect(_build_url(following, at=shown.text, half=shown.half))
+                return redirect(_build_positioning_url(row))
+            return redirect(_build_positioning_url(following, at=shown.text, half=shown.half))
     context = {
         "row": row,
-        "name": _name_row(row),
-        "url": _build_url(row),
+        "name": _format_row_name(row),
+        "url": _build_positioning_url(row),
         "placed": point is not None,
         "placing": shown,
         "wrong": tried.why,
         "waiting": len(waiting),
-        "skip": _build_url(following, at=shown.at, half=shown.half) if following else "",
-        "neighbours": [(one, _name_row(one), _get_point(one)) for one in rows if _get_home(one) == _get_home(row)],
+        "skip": _build_positioning_url(following, at=shown.at, half=shown.half) if following else "",
+        "neighbours": [
+            (one, _format_row_name(one), _get_point(one))
+            for one in rows
+            if _get_community_path(one) == _get_community_path(row)
+        ],
         "credit": known.credit,
     }
     return render(request, "nearby/place.html", context, status=INVALID_FORM_STATUS if tried.refusal else 200)

@@ -17,14 +17,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.nearby.actions import siting
-from mulin.apps.nearby.actions.siting import JOB, VERB
-from mulin.apps.nearby.desk.facilities import link_overview, needs, pressed
-from mulin.apps.nearby.desk.placing import Placing, find_middle, placing
-from mulin.apps.nearby.forms.siting import AgendaForm, ChangeForm, StudyForm
+from mulin.apps.nearby.actions.siting import JOB, MAP_EDIT_PERMISSION
+from mulin.apps.nearby.desk.facilities import build_overview_link, handle_map_click, list_need_choices
+from mulin.apps.nearby.desk.placing import MapPicker, build_map_picker, compute_map_centre
+from mulin.apps.nearby.forms.siting import AgendaForm, StudyConstraintForm, StudyForm
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.moving import moved
-from mulin.apps.nearby.queries.study import titled, told
-from mulin.apps.nearby.queries.timetable import in_minutes
+from mulin.apps.nearby.queries.moving import evaluate_moved_site
+from mulin.apps.nearby.queries.study import attach_study_titles, build_study_context
+from mulin.apps.nearby.queries.timetable import convert_figures_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -58,7 +58,7 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.register_history import build_register_timeline
 
-WIDE, MEETINGS = 1500, 20
+OVERVIEW_HALF_WIDTH, MAX_MEETINGS = 1500, 20
 STEPS = {
     f"{kind}_{verb}": step
     for kind in ("siting", "rooms")
@@ -71,20 +71,20 @@ STEPS = {
 STYLES = {rules.ASKED: "state state--waiting", rules.FOUND: "state state--doing", rules.SHOWN: "state state--done"}
 
 
-def link_studies() -> Link:
+def build_study_list_link() -> Link:
     return Link(_("选址测算"), reverse("nearby:studies"))
 
 
-@declare_page_access(verb=VERB)
-def studies(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def list_siting_studies(request: Request) -> HttpResponse:
     """List the siting studies and room plans, newest first."""
     rows = gate.filter_visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related("thread", "place")
     listing = Listing(
         title=gettext_lazy("选址测算"),
         subtitle=_("新设施放在哪里，服务中心里设哪些房间"),
-        parent=link_overview(),
+        parent=build_overview_link(),
         rows=rows.defer("proof", "answer"),
-        prepare=titled,
+        prepare=attach_study_titles,
         views=[
             ListTab(_("全部")),
             ListTab(_("设施选址"), f"?kind={rules.SITING}"),
@@ -117,88 +117,92 @@ def studies(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _job(number: str) -> Job | None:
+def _find_study_job(number: str) -> Job | None:
     return Job.objects.filter(key=f"{JOB}:{number}").first()
 
 
-def onward(request: Request, study: Study) -> HttpResponse:
+def redirect_to_study_progress(request: Request, study: Study) -> HttpResponse:
     """Redirect to the progress page of a study's job if the viewer may see it, else to the study."""
-    job = _job(study.thread.number)
+    job = _find_study_job(study.thread.number)
     if job and gate.has_permission(request.viewer, "read", job):
         return redirect("jobs:progress", job.uuid)
     return redirect("nearby:study", study.thread.number)
 
 
-def whole_map(request: Request, known: WalkingMap, first: Place | None, *, many: bool) -> Placing:
+def build_wide_map_picker(request: Request, known: WalkingMap, first: Place | None, *, many: bool) -> MapPicker:
     """Build a map picker that starts zoomed out to 3 km across."""
     data = request.POST.dict()
-    return placing(known, {"half": str(WIDE), **data}, start=find_middle(known, first), points=[], many=many)
+    return build_map_picker(
+        known, {"half": str(OVERVIEW_HALF_WIDTH), **data}, start=compute_map_centre(known, first), points=[], many=many
+    )
 
 
-@declare_page_access(verb=VERB, post=True)
-def new(request: Request) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def start_siting_study(request: Request) -> HttpResponse:
     """Show the form for a siting study (what, for whom, by which objective) and start it."""
     viewer, now = request.viewer, timezone.now()
     known = load_walking_map(now)
     if known is None:
         return render(request, "nearby/no_ways.html")
-    places = list_permitted_places(viewer, VERB)
+    places = list_permitted_places(viewer, MAP_EDIT_PERMISSION)
     first = places.first()
-    shown = whole_map(request, known, first, many=True)
+    shown = build_wide_map_picker(request, known, first, many=True)
     begun = {"need": request.GET.get("need", ""), "place": first.code if first else ""}
-    form = StudyForm(request.POST or None, needs=needs(), places=places, initial=begun)
+    form = StudyForm(request.POST or None, needs=list_need_choices(), places=places, initial=begun)
     status = 200
-    if not pressed(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, shown) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             said = form.cleaned_data
             with refusal_as_form_error(form):
-                study = siting.ask(asked=form.question(), place=said["place"], by=viewer, now=now, key=said["key"])
-                return onward(request, study)
+                study = siting.request_siting_study(
+                    asked=form.question(), place=said["place"], by=viewer, now=now, key=said["key"]
+                )
+                return redirect_to_study_progress(request, study)
     context = {
         "form": form,
         "placing": shown,
         "title": _("新建选址测算"),
         "button": _("开始测算"),
-        "parent": link_studies(),
+        "parent": build_study_list_link(),
     }
     return render(request, "nearby/study_new.html", context, status=status)
 
 
-def _study(request: Request, number: str) -> Study:
+def _get_staff_study_or_404(request: Request, number: str) -> Study:
     rows = Study.objects.select_related("thread", "place").defer("proof")
     return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
 
 
-def _build_record(row: Study) -> Record:
+def _build_study_record(row: Study) -> Record:
     number = row.thread.number
 
     def build_context() -> dict[str, Any]:
-        return told(row, timezone.now(), everybody=False) | {
-            "job": None if row.answer else _job(number),
-            "key": ChangeForm().fields["key"].initial,
+        return build_study_context(row, timezone.now(), everybody=False) | {
+            "job": None if row.answer else _find_study_job(number),
+            "key": StudyConstraintForm().fields["key"].initial,
             "state": rules.STATES[row.thread.state],
             "history": partial(build_register_timeline, row.thread, STEPS),
         }
 
     return Record(
-        title=titled([row])[0][1],
+        title=attach_study_titles([row])[0][1],
         number=number,
         url=reverse("nearby:study", args=[number]),
-        parent=link_studies(),
+        parent=build_study_list_link(),
         template="nearby/centre.html" if row.thread.kind == rules.ROOMS else "nearby/study.html",
         facts="nearby/centre_facts.html" if row.thread.kind == rules.ROOMS else "nearby/study_facts.html",
         context=build_context,
     )
 
 
-def _build_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
+def _build_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
     number, now = row.thread.number, timezone.now()
-    meetings = _meetings(viewer, row) if row.thread.public else Meeting.objects.none()
+    meetings = _list_meetings_for_agenda(viewer, row) if row.thread.public else Meeting.objects.none()
     return {
         "show": Action(
             _("公开结果"),
-            lambda _form: siting.show(number=number, by=viewer, now=now),
+            lambda _form: siting.publish_study(number=number, by=viewer, now=now),
             offered=bool(row.answer) and not row.thread.public and gate.has_permission(viewer, "show", row),
             note=_("公开以后人人可以查看，并记入公开台账，不能撤回。"),
             success=_("已公开。"),
@@ -223,40 +227,44 @@ def _build_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
     }
 
 
-@declare_page_access(verb=VERB, post=True)
-def study(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def show_study_record(request: Request, number: str) -> HttpResponse:
     """Show a study's result and its actions to staff."""
-    viewer, row = request.viewer, _study(request, number)
-    actions = _build_actions(viewer, row) if viewer.can_somewhere(siting.SHOW) else {}
+    viewer, row = request.viewer, _get_staff_study_or_404(request, number)
+    actions = _build_study_actions(viewer, row) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
     links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if row.answer else []
     next_step = next((name for name, action in actions.items() if action.offered), links[0] if links else "")
-    return serve_record(request, _build_record(row), actions, next_step=next_step, links=links)
+    return serve_record(request, _build_study_record(row), actions, next_step=next_step, links=links)
 
 
-def _meetings(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
+def _list_meetings_for_agenda(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
     """Return the upcoming meetings of a study's place that do not have the study on their agenda."""
-    coming = Meeting.objects.filter(viewer.build_scope_filter(siting.SHOW), place_path__startswith=row.place_path)
+    coming = Meeting.objects.filter(
+        viewer.build_scope_filter(siting.PUBLISH_PERMISSION), place_path__startswith=row.place_path
+    )
     coming = coming.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
     return (
-        coming.exclude(agenda__about=row.thread.number).select_related("thread").order_by("starts_at", "pk")[:MEETINGS]
+        coming.exclude(agenda__about=row.thread.number)
+        .select_related("thread")
+        .order_by("starts_at", "pk")[:MAX_MEETINGS]
     )
 
 
-@declare_page_access(verb=siting.SHOW, post=True)
-def change_study(request: Request, number: str, name: str) -> HttpResponse:
+@declare_page_access(verb=siting.PUBLISH_PERMISSION, post=True)
+def serve_study_action(request: Request, number: str, name: str) -> HttpResponse:
     """Serve one action of a study's staff page at its own URL."""
-    row = _study(request, number)
-    return serve_action(request, _build_record(row), _build_actions(request.viewer, row)[name])
+    row = _get_staff_study_or_404(request, number)
+    return serve_action(request, _build_study_record(row), _build_study_actions(request.viewer, row)[name])
 
 
-@declare_page_access(verb=VERB, get=False, post=True)
-def again(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION, get=False, post=True)
+def rerun_study_with_constraint(request: Request, number: str) -> HttpResponse:
     """Start a new study of the same question with a site required or excluded, or a facility removed."""
-    viewer, row, form = request.viewer, _study(request, number), ChangeForm(request.POST)
+    viewer, row, form = request.viewer, _get_staff_study_or_404(request, number), StudyConstraintForm(request.POST)
     if not form.is_valid():
         messages.error(request, _("没有看懂要改什么，请再按一次。"))
         return redirect("nearby:study", number)
-    asked, site = rules.read(json.loads(row.asked)), form.cleaned_data["site"]
+    asked, site = rules.parse_siting_question(json.loads(row.asked)), form.cleaned_data["site"]
     # Remove the site from every constraint first, so that the new one cannot contradict an old one.
     rest: dict[str, Any] = {
         name: tuple(one for one in getattr(asked, name) if one != site) for name in ("must", "never", "gone")
@@ -264,35 +272,37 @@ def again(request: Request, number: str) -> HttpResponse:
     rest[form.cleaned_data["change"]] += (site,)
     with refusal_as_message(request):
         key = form.cleaned_data["key"]
-        study = siting.ask(asked=replace(asked, **rest), place=row.place, by=viewer, now=timezone.now(), key=key)
-        return onward(request, study)
+        study = siting.request_siting_study(
+            asked=replace(asked, **rest), place=row.place, by=viewer, now=timezone.now(), key=key
+        )
+        return redirect_to_study_progress(request, study)
     return redirect("nearby:study", number)
 
 
-@declare_page_access(verb=VERB)
-def tried(request: Request, number: str, site: int) -> HttpResponse:
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def try_alternative_site(request: Request, number: str, site: int) -> HttpResponse:
     """Show how walking times change when one of a study's sites is moved by hand."""
-    row, now = _study(request, number), timezone.now()
+    row, now = _get_staff_study_or_404(request, number), timezone.now()
     known, found = load_walking_map(now), json.loads(row.answer or '{"sites":[]}')
     if not 1 <= site <= len(found["sites"]):
         raise Http404
     if known is None:
         return render(request, "nearby/no_ways.html")
     start = tuple(found["sites"][site - 1]["at"])
-    shown = placing(known, request.GET, start=start, points=[start])
+    shown = build_map_picker(known, request.GET, start=start, points=[start])
     door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
     with catch_refusal() as sought:
         if not shown.apply_map_input(request.GET) and door.strip():
             shown.points = [geocode_address(row.place.path, door)]
             shown.middle = shown.points[0]
     lon, lat = shown.points[0] if shown.points else start
-    context = told(row, now, everybody=False) | {
+    context = build_study_context(row, now, everybody=False) | {
         "placing": shown,
         "number": site,
         "door": door if sought.refusal else "",
         "wrong": sought.why,
         "spot": f"{lon},{lat}",
-        "tried": in_minutes(moved(known, row, site - 1, (lon, lat), now)),
-        "key": ChangeForm().fields["key"].initial,
+        "tried": convert_figures_to_minutes(evaluate_moved_site(known, row, site - 1, (lon, lat), now)),
+        "key": StudyConstraintForm().fields["key"].initial,
     }
     return render(request, "nearby/study_tried.html", context)

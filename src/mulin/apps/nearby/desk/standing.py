@@ -7,19 +7,25 @@ from django.shortcuts import render
 from django.utils import timezone
 
 from mulin.apps.nearby.queries import circle, people
-from mulin.apps.nearby.queries.standing import by_community, changes, reached, within, year
-from mulin.apps.nearby.rules.ages import AGES
+from mulin.apps.nearby.queries.standing import (
+    compute_community_coverage,
+    compute_coverage,
+    compute_quarterly_coverage,
+    count_reachable_needs,
+    list_facility_changes,
+)
+from mulin.apps.nearby.rules.ages import AGE_GROUPS
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import get_community_title, list_communities
 from mulin.core.places.walking import load_walking_map
 
-SIDE_BY_SIDE = ("old", "adult", "wheelchair")
-NEWEST = 12
+COMPARED_PACES = ("old", "adult", "wheelchair")
+MAX_CHANGES = 12
 
 
 @declare_page_access(verb="office.see")
-def standing(request: Request) -> HttpResponse:
+def show_coverage_report(request: Request) -> HttpResponse:
     """Show how many everyday needs lie within a ten-minute walk, by community, age and pace."""
     now = timezone.now()
     known = load_walking_map(now)
@@ -27,18 +33,18 @@ def standing(request: Request) -> HttpResponse:
         return render(request, "nearby/no_ways.html")
     places = list(list_communities())
     paths = [place.path for place in places]
-    by_age = people.behind(known, now)
+    by_age = people.count_residents_by_building(known, now)
     age = request.GET.get("age", "")
-    chosen = int(age) if age.isdecimal() and int(age) < len(AGES) else None
+    chosen = int(age) if age.isdecimal() and int(age) < len(AGE_GROUPS) else None
     some = by_age.sum(axis=1) if chosen is None else by_age[:, chosen]
-    answers = [circle.answer(known, pace) for pace in SIDE_BY_SIDE]
-    served = [within(one) for one in answers]
-    found = [by_community(one, counts, some, paths) for one, counts in zip(answers, served, strict=True)]
-    past = year(answers[0], some, paths, now)
+    answers = [circle.compute_walking_times(known, pace) for pace in COMPARED_PACES]
+    served = [count_reachable_needs(one) for one in answers]
+    found = [compute_community_coverage(one, counts, some, paths) for one, counts in zip(answers, served, strict=True)]
+    past = compute_quarterly_coverage(answers[0], some, paths, now)
     context = {
-        "paces": [PACES[pace] for pace in SIDE_BY_SIDE],
+        "paces": [PACES[pace] for pace in COMPARED_PACES],
         "counted": sum(need.counts for need in known.needs),
-        "ages": [(str(number), name) for number, (_youngest, name) in enumerate(AGES)],
+        "ages": [(str(number), name) for number, (_youngest, name) in enumerate(AGE_GROUPS)],
         "age": age if chosen is not None else "",
         "rows": [
             (
@@ -49,13 +55,16 @@ def standing(request: Request) -> HttpResponse:
             )
             for place in places
         ],
-        "whole": [reached(counts, some) for counts in served],
+        "whole": [compute_coverage(counts, some) for counts in served],
         "by_age": [
-            (name, [reached(counts, by_age[:, number]) for counts in served], int(by_age[:, number].sum()))
-            for number, (_youngest, name) in enumerate(AGES)
+            (name, [compute_coverage(counts, by_age[:, number]) for counts in served], int(by_age[:, number].sum()))
+            for number, (_youngest, name) in enumerate(AGE_GROUPS)
         ],
         "past": past,
-        "changes": [(row, get_community_title(row.place_path)) for row in changes(past[0].day, known.day)[:NEWEST]],
+        "changes": [
+            (row, get_community_title(row.place_path))
+            for row in list_facility_changes(past[0].day, known.day)[:MAX_CHANGES]
+        ],
         "today": known.day,
         "left_out": len(known.unplaced),
     }

@@ -8,7 +8,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.nearby.rules.points import read_points
+from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.core import typed
 from mulin.core.fields import DayField, ParsedTextField, PhoneField, TokenForm, WholeNumberField
 from mulin.core.places.choosing import CommunityChoicesMixin
@@ -33,10 +33,14 @@ class HoursField(ParsedTextField):
     def describe(self, text: str, value: str) -> str:
         """Return the hours as pages will word them, or nothing if they were typed that way."""
         words = describe_opening_hours(parse_opening_hours(value))
-        return "" if _spelling(text) in (_spelling(words), _spelling(value)) else words
+        return (
+            ""
+            if _tokenize_opening_hours(text) in (_tokenize_opening_hours(words), _tokenize_opening_hours(value))
+            else words
+        )
 
 
-def _spelling(hours: str) -> list[str]:
+def _tokenize_opening_hours(hours: str) -> list[str]:
     """Return the days and numbers in opening hours, ignoring punctuation and leading zeros."""
     same = re.sub(r"(?<=\d) ?[至到]|每天", " ", typed.normalize_input(hours)).replace("到", "至")
     return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", same.lower())]
@@ -55,13 +59,13 @@ class PointsField(forms.CharField):
 
     def clean(self, value: Any) -> Any:
         """Parse the text into a list of points."""
-        points = read_points(super().clean(value))
+        points = parse_map_points(super().clean(value))
         if points is None or (self.required and not points):
             raise forms.ValidationError(self.error_messages["invalid"])
         return points
 
 
-class PlacedForm(CommunityChoicesMixin, TokenForm):
+class MapItemForm(CommunityChoicesMixin, TokenForm):
     """The base form for anything on a community's map, with the community and the information's source."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -70,7 +74,7 @@ class PlacedForm(CommunityChoicesMixin, TokenForm):
     source = forms.CharField(label=_("信息来源"), max_length=200, help_text=_("比如：去看过；店主说的；门口贴着"))
 
 
-class FacilityForm(PlacedForm):
+class FacilityForm(MapItemForm):
     """The form for a facility's details and position."""
 
     need = forms.ChoiceField(label=_("类别"))
@@ -102,7 +106,7 @@ class FacilityForm(PlacedForm):
             )
 
 
-class MarkForm(PlacedForm):
+class MapCorrectionForm(MapItemForm):
     """The form for a map correction: a gate, path, ramp or roadworks."""
 
     name = forms.CharField(label=_("名称"), required=False, max_length=80, help_text=_("比如：北门。没有名字就空着"))
@@ -117,7 +121,7 @@ class MarkForm(PlacedForm):
     field_order = ["name", "hours", "steps", "community", "source", "ends_on", "points"]
 
 
-class CheckForm(forms.Form):
+class ReportCheckForm(forms.Form):
     """The form that records whether residents' reports on a facility were right."""
 
     right = forms.TypedChoiceField(
@@ -138,14 +142,14 @@ class ErrandForm(TokenForm):
     )  # fmt: skip
 
 
-class PictureForm(forms.Form):
+class FacilityPhotoForm(forms.Form):
     """The upload form for a facility's photo."""
 
     photo = forms.FileField(label=_("照片"), widget=forms.ClearableFileInput(attrs={"accept": "image/*"}))
     caption = forms.CharField(label=_("照片说明"), required=False, max_length=200)
 
 
-class ComingForm(PlacedForm):
+class HomeServiceForm(MapItemForm):
     """The form for a service that comes to people's homes."""
 
     name = forms.CharField(label=_("服务方"), max_length=80)

@@ -9,13 +9,13 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.actions.map_files import MEGABYTES, TOO_LARGE
-from mulin.apps.nearby.rules.points import read_points, write_points
+from mulin.apps.nearby.rules.points import format_map_points, parse_map_points
 from mulin.core.fields import TokenForm, WholeNumberField
 from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
 from mulin.core.typed import normalize_input
 
 
-class AreaForm(forms.Form):
+class MapAreaForm(forms.Form):
     """The form that locates the sub-district; `where` cleans to a place name or a WGS-84 point."""
 
     where = forms.CharField(
@@ -35,17 +35,17 @@ class AreaForm(forms.Form):
         text, source = normalize_input(data.get("where", "")), data.pop("coordinates", "")
         if not re.fullmatch(r"[-\d.,\s]+", text):
             return data
-        points = read_points(text) or read_points(",".join(reversed(re.split(r"[,\s]+", text))))
+        points = parse_map_points(text) or parse_map_points(",".join(reversed(re.split(r"[,\s]+", text))))
         if not points:
             self.add_error("where", _("经纬度要写两个数，像 120.1551,30.2741 这样。"))
         elif not source:
             self.add_error("coordinates", _("请选经纬度是从哪家地图抄的：高德、腾讯和百度的坐标有几百米偏移。"))
         else:
-            data["where"] = write_points([convert_to_wgs84(*points[0], source)])
+            data["where"] = format_map_points([convert_to_wgs84(*points[0], source)])
         return data
 
 
-class UploadForm(AreaForm, TokenForm):
+class MapUploadForm(MapAreaForm, TokenForm):
     """The upload form for a map file, with the sub-district's location on it."""
 
     file = forms.FileField(

@@ -9,9 +9,9 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.paces import OLD, PACES
-from mulin.apps.nearby.rules.points import read_points
-from mulin.apps.nearby.rules.rooms import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, Centre
-from mulin.apps.nearby.rules.siting import AIMS, MOST_NEW, STEPS, WHO, Question
+from mulin.apps.nearby.rules.points import parse_map_points
+from mulin.apps.nearby.rules.rooms import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, RoomPlanQuestion
+from mulin.apps.nearby.rules.siting import AIMS, MAX_NEW_SITES, STEPS, TARGET_GROUPS, SitingQuestion
 from mulin.core.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
@@ -23,11 +23,13 @@ class StudyForm(TokenForm):
     """The form for a siting study: which facility, how many, for whom, and by which objective."""
 
     need = forms.ChoiceField(label=_("设施类别"))
-    count = WholeNumberField(label=_("数量"), min_value=1, max_value=MOST_NEW, initial=1)
+    count = WholeNumberField(label=_("数量"), min_value=1, max_value=MAX_NEW_SITES, initial=1)
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("服务范围"), queryset=None, to_field_name="code", empty_label=None
     )
-    who = forms.ChoiceField(label=_("服务对象"), choices=[(code, name) for code, (name, _ages) in WHO.items()])
+    who = forms.ChoiceField(
+        label=_("服务对象"), choices=[(code, name) for code, (name, _ages) in TARGET_GROUPS.items()]
+    )
     pace = forms.ChoiceField(label=_("步速"), choices=list(PACES.items()), initial=OLD)
     aim = forms.ChoiceField(label=_("优化目标"), choices=list(AIMS.items()), widget=forms.RadioSelect, initial=STEPS)
     points = forms.CharField(
@@ -44,15 +46,15 @@ class StudyForm(TokenForm):
 
     def clean_points(self) -> tuple[str, ...]:
         """Return the candidate points as site keys, without duplicates."""
-        points = read_points(self.cleaned_data["points"])
+        points = parse_map_points(self.cleaned_data["points"])
         if points is None:
             raise forms.ValidationError(_("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"))
         return tuple(dict.fromkeys(f"{lon},{lat}" for lon, lat in points))
 
-    def question(self) -> Question:
+    def question(self) -> SitingQuestion:
         """Return the cleaned data as a siting question."""
         said = self.cleaned_data
-        return Question(said["need"], said["count"], said["who"], said["pace"], said["aim"], only=said["points"])
+        return SitingQuestion(said["need"], said["count"], said["who"], said["pace"], said["aim"], only=said["points"])
 
 
 class CentreForm(TokenForm):
@@ -100,19 +102,21 @@ class CentreForm(TokenForm):
 
     def clean_points(self) -> tuple[int, int]:
         """Return the centre's position, refusing anything but a single point."""
-        points = read_points(self.cleaned_data["points"])
+        points = parse_map_points(self.cleaned_data["points"])
         if not points or len(points) > 1:
             raise forms.ValidationError(_("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"))
         return points[0]
 
-    def question(self) -> Centre:
+    def question(self) -> RoomPlanQuestion:
         """Return the cleaned data as a room plan question."""
         said = self.cleaned_data
         wishes = tuple((code, said[code]) for code in ROOMS)
-        return Centre(said["area_m2"], said["points"], wishes, said["pace"], said["people"] or 0, said["source"])
+        return RoomPlanQuestion(
+            said["area_m2"], said["points"], wishes, said["pace"], said["people"] or 0, said["source"]
+        )
 
 
-class TakeForm(forms.Form):
+class PrioritySourceForm(forms.Form):
     """The form for the number of the survey or meeting in which residents chose rooms."""
 
     number = forms.CharField(label=_("征求过意见的问卷或会议的编号"), max_length=60)
@@ -137,7 +141,7 @@ class AgendaForm(TokenForm):
         self.fields["meeting"].choices = known  # type: ignore[attr-defined]
 
 
-class ChangeForm(TokenForm):
+class StudyConstraintForm(TokenForm):
     """The form that adds one constraint to a study's question."""
 
     site = forms.RegexField(r"[\w./-]+|-?\d+,-?\d+", max_length=120, widget=forms.HiddenInput)  # or what moves away

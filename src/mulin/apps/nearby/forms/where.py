@@ -5,14 +5,14 @@ from __future__ import annotations
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.nearby.models import Noticed
+from mulin.apps.nearby.models import ReportedProblem
 from mulin.core.fields import TokenField
 from mulin.core.places import address
 from mulin.core.places.choosing import CommunityChoicesMixin
 from mulin.core.places.models import Place
 
 
-class WhereForm(CommunityChoicesMixin):
+class AddressForm(CommunityChoicesMixin):
     """The form for a resident's community and house number."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -29,7 +29,7 @@ class WhereForm(CommunityChoicesMixin):
 class ReportForm(forms.Form):
     """The form with which a resident reports an error on a facility's page."""
 
-    what = forms.ChoiceField(label=_("哪里不对"), choices=Noticed.choices, widget=forms.RadioSelect)
+    what = forms.ChoiceField(label=_("哪里不对"), choices=ReportedProblem.choices, widget=forms.RadioSelect)
     words = forms.CharField(
         label=_("想多说一句吗"), required=False, max_length=200, help_text=_("不用留名字。只有去看的人读得到")
     )

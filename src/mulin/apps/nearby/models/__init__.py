@@ -85,7 +85,7 @@ class HomeService(models.Model):
         return language.choose_localized_name(self.does, self.does_en)
 
 
-class Noticed(models.TextChoices):
+class ReportedProblem(models.TextChoices):
     """The kinds of error that residents can report about a facility."""
 
     CLOSED = "closed", _("关门了，不开了")
@@ -101,7 +101,7 @@ class Report(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     facility = models.ForeignKey("places.Facility", on_delete=models.CASCADE, related_name="reports")
     place_path = models.CharField(max_length=120, db_index=True)
-    what = models.CharField(max_length=10, choices=Noticed.choices)
+    what = models.CharField(max_length=10, choices=ReportedProblem.choices)
     words = models.CharField(max_length=200, blank=True)
     at = models.DateTimeField()
     looked_at = models.DateTimeField(null=True, blank=True)

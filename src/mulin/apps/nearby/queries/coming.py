@@ -11,7 +11,7 @@ from mulin.core.places.queries import list_path_prefixes
 from mulin.core.places.walking import build_in_force_filter
 
 
-def who_comes(path: str, day: date) -> QuerySet[HomeService]:
+def list_home_services(path: str, day: date) -> QuerySet[HomeService]:
     """Return the home services that cover a place, or a place above it, on a given day."""
     return HomeService.objects.filter(build_in_force_filter(day), place_path__in=list_path_prefixes(path)).order_by(
         "need", "pk"

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.queries.circle import Answer
-from mulin.apps.nearby.rules.ages import OLD, UNKNOWN
-from mulin.apps.nearby.rules.paces import LIMIT_S, minutes
+from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.rules.ages import FIRST_OLD_AGE_GROUP, UNKNOWN_AGE_GROUP
+from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS, round_up_minutes
 from mulin.core.places.models import Need
 from mulin.engines import reach
 
@@ -20,7 +20,7 @@ Ints = NDArray[np.int64]
 
 
 @dataclass(frozen=True)
-class Lack:
+class NeedShortfall:
     """The number of people who cannot walk to a need within ten minutes, out of a total."""
 
     need: Need
@@ -34,7 +34,7 @@ class Lack:
 
 
 @dataclass(frozen=True)
-class Gap:
+class ServiceGap:
     """The buildings of one compound that lack a need.
 
     `nearest` and `farthest` are walking minutes, None beyond the search limit; `straight_m` is the
@@ -55,28 +55,32 @@ class Gap:
         return 0 <= self.straight_m <= NEAR_M
 
 
-def inside(known: Answer, paths: Sequence[str]) -> NDArray[np.bool_]:
+def select_buildings_within(known: WalkingTimes, paths: Sequence[str]) -> NDArray[np.bool_]:
     """Return a boolean mask of the buildings at or below one of the place paths."""
     return np.array([path.startswith(tuple(paths)) for path in known.ground.buildings], bool)
 
 
-def lacks(known: Answer, people: Ints, paths: Sequence[str]) -> list[Lack]:
+def compute_need_shortfalls(known: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, for each counted need, the people under the given paths who cannot walk to it in time."""
-    weights = people.sum(axis=1) * inside(known, paths)
-    found = reach.circle(known.doors[0], weights, LIMIT_S)
+    weights = people.sum(axis=1) * select_buildings_within(known, paths)
+    found = reach.circle(known.doors[0], weights, WALK_LIMIT_SECONDS)
     return [
-        Lack(need, found.total - int(found.people[column]), found.total)
+        NeedShortfall(need, found.total - int(found.people[column]), found.total)
         for column, need in enumerate(known.ground.needs)
         if need.counts
     ]
 
 
-def gaps(known: Answer, people: Ints, paths: Sequence[str], need: str) -> list[Gap]:
+def find_service_gaps(known: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
     """Return the compounds under the given paths with buildings that lack a need, most people first."""
     column = next(number for number, one in enumerate(known.ground.needs) if one.code == need)
     seconds = known.doors[0][:, column]
-    straight = _straight(known, need)
-    lacking = np.flatnonzero(((seconds < 0) | (seconds > LIMIT_S)) & inside(known, paths) & (people.sum(axis=1) > 0))
+    straight = _compute_straight_distances(known, need)
+    lacking = np.flatnonzero(
+        ((seconds < 0) | (seconds > WALK_LIMIT_SECONDS))
+        & select_buildings_within(known, paths)
+        & (people.sum(axis=1) > 0)
+    )
     parts: dict[str, list[int]] = {}
     for number in lacking.tolist():
         parts.setdefault(known.ground.buildings[number].rstrip("/").rpartition("/")[0] + "/", []).append(number)
@@ -85,20 +89,20 @@ def gaps(known: Answer, people: Ints, paths: Sequence[str], need: str) -> list[G
         walked = seconds[numbers]
         reached = walked[walked >= 0]
         found.append(
-            Gap(
+            ServiceGap(
                 part,
                 tuple(numbers),
                 int(people[numbers].sum()),
-                int(people[numbers, OLD:UNKNOWN].sum()),
-                minutes(int(reached.min())) if len(reached) else None,
-                minutes(int(reached.max())) if len(reached) == len(walked) else None,
+                int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
+                round_up_minutes(int(reached.min())) if len(reached) else None,
+                round_up_minutes(int(reached.max())) if len(reached) == len(walked) else None,
                 int(straight[numbers].min()) if len(straight) else -1,
             )
         )
     return sorted(found, key=lambda gap: (-gap.people, gap.part))
 
 
-def _straight(known: Answer, need: str) -> Ints:
+def _compute_straight_distances(known: WalkingTimes, need: str) -> Ints:
     """Return each building's straight-line metres to the nearest facility of a need; empty if none exists."""
     places = known.ground.places.take(np.array(known.numbers[need], np.int64))
     if not len(places):

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.queries.circle import Answer
-from mulin.apps.nearby.queries.gaps import NEAR_M, Gap
-from mulin.apps.nearby.rules.paces import LIMIT_S
+from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.queries.gaps import NEAR_M, ServiceGap
+from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
 from mulin.engines import reach
 from mulin.engines.reach.nearest import whole_seconds
 
@@ -17,7 +17,7 @@ Ints = NDArray[np.int64]
 
 
 @dataclass(frozen=True)
-class Gate:
+class ProposedGate:
     """A proposed passage from beside a building to a facility, with its benefit.
 
     `people` gain at least one need within ten minutes; `gains` counts every pair of person and need.
@@ -30,7 +30,7 @@ class Gate:
     gains: int
 
 
-def try_gate(known: Answer, people: Ints, gap: Gap, need: str) -> Gate | None:
+def simulate_new_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
     """Simulate the shortest passage from a gap's buildings to a need; None if too far or it helps nobody."""
     ground = known.ground
     numbers = known.numbers[need]
@@ -47,14 +47,16 @@ def try_gate(known: Answer, people: Ints, gap: Gap, need: str) -> Gate | None:
     opened = reach.link(known.reach.cost, doors.take([door]), places.take([place]))
     after = whole_seconds(reach.what_if(known.reach, cost=opened).reach().at(ground.doors)[0])
     counted = [column for column, one in enumerate(ground.needs) if one.counts]
-    gained = _within(after[:, counted]) & ~_within(known.doors[0][:, counted])
+    gained = _is_within_ten_minutes(after[:, counted]) & ~_is_within_ten_minutes(known.doors[0][:, counted])
     weights = people.sum(axis=1)
     helped = int(weights[gained.any(axis=1)].sum())
     if not helped:
         return None
-    return Gate(gap.buildings[door], numbers[place], int(far[door, place]), helped, int(weights @ gained.sum(axis=1)))
+    return ProposedGate(
+        gap.buildings[door], numbers[place], int(far[door, place]), helped, int(weights @ gained.sum(axis=1))
+    )
 
 
-def _within(seconds: NDArray[np.int32]) -> NDArray[np.bool_]:
-    found: NDArray[np.bool_] = (seconds >= 0) & (seconds <= LIMIT_S)
+def _is_within_ten_minutes(seconds: NDArray[np.int32]) -> NDArray[np.bool_]:
+    found: NDArray[np.bool_] = (seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)
     return found

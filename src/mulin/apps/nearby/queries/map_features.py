@@ -39,14 +39,14 @@ class MapBuilding(NamedTuple):
     lat7: int
 
 
-class Features(NamedTuple):
+class MapFeatures(NamedTuple):
     """The facilities and buildings of one map."""
 
     facilities: list[MapFacility]
     buildings: list[MapBuilding]
 
 
-def _get_name(one: Feature) -> str:
+def _get_feature_name(one: Feature) -> str:
     return collapse_whitespace(one.tags.get("name:zh") or one.tags.get("name") or one.tags.get("addr:housename", ""))[
         :LONGEST_NAME
     ]
@@ -56,41 +56,49 @@ def _find_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
     """Return the name of the smallest residential area that contains a building."""
     x, y = house.lon7, house.lat7
     near = (area for (west, south, east, north), area in estates if west <= x <= east and south <= y <= north)
-    return next((_get_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))), "")
+    return next(
+        (_get_feature_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))), ""
+    )
 
 
-def read_features(path: Path, box: Box) -> str:
+def extract_map_features(path: Path, box: Box) -> str:
     """Return a map file's facilities and buildings within a box, as JSON for `MapFile.features`."""
     west, south, east, north = box
     facilities, houses, estates = [], [], list[tuple[Box, Feature]]()
     for one in reach.read_features(path, (*tags.KEYS, "name", "name:zh", "addr:housename")):
         if not (west <= one.lon7 <= east and south <= one.lat7 <= north):
             continue
-        if need := tags.need_of(one.tags):
-            facts = tags.hours_of(one.tags)[:200], one.tags.get("phone", "")[:40], tags.step_free_of(one.tags)
-            facilities.append(MapFacility(f"{one.kind}/{one.osm_id}", need, _get_name(one), one.lon7, one.lat7, *facts))
-        elif _get_name(one) and tags.is_home(one.tags):
+        if need := tags.get_need_from_tags(one.tags):
+            facts = (
+                tags.get_hours_from_tags(one.tags)[:200],
+                one.tags.get("phone", "")[:40],
+                tags.get_step_free_from_tags(one.tags),
+            )
+            facilities.append(
+                MapFacility(f"{one.kind}/{one.osm_id}", need, _get_feature_name(one), one.lon7, one.lat7, *facts)
+            )
+        elif _get_feature_name(one) and tags.is_residential_building(one.tags):
             houses.append(one)
         elif one.tags.get("landuse") == "residential" and len(one.outline) > 3:
             xs, ys = zip(*one.outline, strict=True)
             estates.append(((min(xs), min(ys), max(xs), max(ys)), one))
     # Smallest area first, so that a building gets the innermost estate that contains it.
     estates.sort(key=lambda pair: (pair[0][2] - pair[0][0]) * (pair[0][3] - pair[0][1]))
-    buildings = [MapBuilding(_get_name(one), _find_estate(one, estates), one.lon7, one.lat7) for one in houses]
+    buildings = [MapBuilding(_get_feature_name(one), _find_estate(one, estates), one.lon7, one.lat7) for one in houses]
     return json.dumps({"facilities": facilities, "buildings": buildings}, ensure_ascii=False)
 
 
-def load_features(stored: str) -> Features:
+def load_map_features(stored: str) -> MapFeatures:
     """Parse the stored JSON of a map's facilities and buildings."""
     found = json.loads(stored)
-    return Features(
+    return MapFeatures(
         [MapFacility(*one) for one in found.get("facilities", ())],
         [MapBuilding(*one) for one in found.get("buildings", ())],
     )
 
 
-def load_current_features() -> Features | None:
+def load_current_features() -> MapFeatures | None:
     """Return the facilities and buildings of the map in use; None if it was not uploaded."""
     newest = Survey.objects.order_by("-pk").values("pk")[:1]
     stored = MapFile.objects.filter(survey=newest).values_list("features", flat=True).first()
-    return None if stored is None else load_features(stored)
+    return None if stored is None else load_map_features(stored)

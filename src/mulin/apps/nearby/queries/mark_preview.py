@@ -8,9 +8,9 @@ from datetime import datetime
 import numpy as np
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.queries.circle import answer
-from mulin.apps.nearby.queries.gaps import Lack, lacks
-from mulin.apps.nearby.queries.people import behind
+from mulin.apps.nearby.queries.circle import compute_walking_times
+from mulin.apps.nearby.queries.gaps import NeedShortfall, compute_need_shortfalls
+from mulin.apps.nearby.queries.people import count_residents_by_building
 from mulin.core.places.models import WayEdit
 from mulin.core.places.walking import WalkingMap, convert_way_edit, preview_way_edit
 from mulin.core.refusals import Refusal
@@ -18,15 +18,15 @@ from mulin.engines import reach
 
 
 @dataclass(frozen=True)
-class Preview:
+class CorrectionEffect:
     """The path that roadworks would close, and each need's shortfall before and after a map correction."""
 
     way: str
     metres: int
-    changes: list[tuple[Lack, Lack]]
+    changes: list[tuple[NeedShortfall, NeedShortfall]]
 
 
-def preview(known: WalkingMap, mark: WayEdit, *, now: datetime) -> Preview:
+def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -> CorrectionEffect:
     """Simulate an unsaved correction: a ramp for wheelchairs, the rest at an older pace, a gate as shut."""
     edit = convert_way_edit(mark)
     ramp = isinstance(edit, reach.Ramp)
@@ -36,17 +36,20 @@ def preview(known: WalkingMap, mark: WayEdit, *, now: datetime) -> Preview:
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
         after = preview_way_edit(known, reach.Gate(edit.at, shut=True))
-    people, pace = behind(known, now), "wheelchair" if ramp else "old"
-    pairs = zip(*(lacks(answer(ground, pace), people, [""]) for ground in (known, after)), strict=True)
+    people, pace = count_residents_by_building(known, now), "wheelchair" if ramp else "old"
+    pairs = zip(
+        *(compute_need_shortfalls(compute_walking_times(ground, pace), people, [""]) for ground in (known, after)),
+        strict=True,
+    )
     changes = [(old, new) for old, new in pairs if old.people != new.people]
     if not isinstance(edit, reach.Closed):
-        return Preview("", 0, changes)
-    before = _closed(known.net)
-    pieces = [piece for ends, piece in _closed(after.net).items() if ends not in before]
-    return Preview(pieces[0][0] if pieces else "", sum(mm for _name, mm in pieces) // 1000, changes)
+        return CorrectionEffect("", 0, changes)
+    before = _get_closed_segments(known.net)
+    pieces = [piece for ends, piece in _get_closed_segments(after.net).items() if ends not in before]
+    return CorrectionEffect(pieces[0][0] if pieces else "", sum(mm for _name, mm in pieces) // 1000, changes)
 
 
-def _closed(net: reach.Network) -> dict[frozenset[int], tuple[str, int]]:
+def _get_closed_segments(net: reach.Network) -> dict[frozenset[int], tuple[str, int]]:
     """Return the name and length in millimetres of each closed segment, keyed by its two end points."""
     raw = net.raw
     return {

@@ -8,37 +8,48 @@ from datetime import datetime
 import numpy as np
 
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.people import behind
-from mulin.apps.nearby.queries.siting import LONG_S, Given, Ints, figures, given, walks
+from mulin.apps.nearby.queries.people import count_residents_by_building
+from mulin.apps.nearby.queries.siting import (
+    UNREACHABLE_SECONDS,
+    Ints,
+    SitingBaseline,
+    compute_siting_baseline,
+    compute_walking_seconds,
+    summarize_walking_times,
+)
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.points import Point
 from mulin.core.places.walking import WalkingMap
 from mulin.engines import reach
 
 
-def _snap(ground: WalkingMap, points: list[Point]) -> reach.Snap:
+def _snap_to_network(ground: WalkingMap, points: list[Point]) -> reach.Snap:
     at = np.array(points, np.int64).reshape(-1, 2)
     return reach.snap(ground.net, at[:, 0], at[:, 1])
 
 
-def moved(ground: WalkingMap, study: Study, number: int, to: Point, now: datetime) -> dict[str, int] | None:
+def evaluate_moved_site(
+    ground: WalkingMap, study: Study, number: int, to: Point, now: datetime
+) -> dict[str, int] | None:
     """Return a plan's figures with the site at index `number` moved; None if the new point is unreachable.
 
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.
     """
-    there = _snap(ground, [to])
+    there = _snap_to_network(ground, [to])
     if there.edge[0] < 0 or there.island[0]:
         return None
-    asked, people = rules.read(json.loads(study.asked)), behind(ground, now)
+    asked, people = rules.parse_siting_question(json.loads(study.asked)), count_residents_by_building(ground, now)
     sites = [tuple(site["at"]) for site in json.loads(study.answer)["sites"]]
 
-    def others() -> tuple[Given, Ints, Ints]:
-        known = given(ground, people, study.place_path, asked)
-        planned = np.minimum(walks(ground, known.cost, _snap(ground, sites)), known.kept[:, None])
-        rest = np.delete(planned, number, axis=1).min(axis=1, initial=LONG_S)
+    def others() -> tuple[SitingBaseline, Ints, Ints]:
+        known = compute_siting_baseline(ground, people, study.place_path, asked)
+        planned = np.minimum(
+            compute_walking_seconds(ground, known.cost, _snap_to_network(ground, sites)), known.kept[:, None]
+        )
+        rest = np.delete(planned, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
         return known, np.minimum(rest, known.kept), planned.min(axis=1)
 
     known, rest, planned = ground.memoize(("moved", study.pk, number, people.tobytes()), others)
-    counted = (known.weight > 0) & (planned < LONG_S)
-    after = np.minimum(rest, walks(ground, known.cost, there)[:, 0])
-    return figures(after[counted], known.weight[counted])
+    counted = (known.weight > 0) & (planned < UNREACHABLE_SECONDS)
+    after = np.minimum(rest, compute_walking_seconds(ground, known.cost, there)[:, 0])
+    return summarize_walking_times(after[counted], known.weight[counted])

@@ -11,16 +11,16 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin import canon
-from mulin.apps.nearby.rules.paces import LIMIT_S
+from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
 from mulin.apps.nearby.rules.siting import FAR, STEPS, WITHIN
 from mulin.engines import siting
 
 Ints = NDArray[np.int64]
-CASES = 300  # of a proof that nobody is far away; beyond, the plan stands without one that can be checked
+MAX_PROOF_CASES = 300  # of a proof that nobody is far away; beyond, the plan stands without one that can be checked
 
 
 @dataclass(frozen=True)
-class Exchange:
+class SiteSwap:
     """The swap of one chosen site for another candidate, with the resulting objective and total walk."""
 
     value: int
@@ -31,7 +31,7 @@ class Exchange:
 
 
 @dataclass(frozen=True)
-class Task:
+class SitingProblem:
     """A siting problem: (doors, sites) seconds capped by existing facilities, residents, required sites."""
 
     aim: str
@@ -45,13 +45,13 @@ class Task:
         if self.aim == FAR:
             found: Ints = seconds.max(axis=0)
             return found
-        return self.weight @ ((seconds > LIMIT_S) if self.aim == WITHIN else seconds)
+        return self.weight @ ((seconds > WALK_LIMIT_SECONDS) if self.aim == WITHIN else seconds)
 
     def to_comparable_value(self, value: int) -> int:
         """Convert an objective to the figure people compare: for ten-minute coverage, the residents covered."""
         return int(self.weight.sum()) - value if self.aim == WITHIN else value
 
-    def list_site_swaps(self, chosen: Sequence[int]) -> list[Exchange]:
+    def list_site_swaps(self, chosen: Sequence[int]) -> list[SiteSwap]:
         """Return every plan that differs from the chosen one in a single site, best first."""
         found = []
         for gone in chosen:
@@ -62,7 +62,7 @@ class Task:
             time = np.minimum(near[:, None], self.seconds)
             values, steps = self.compute_objective(time).tolist(), (self.weight @ time).tolist()
             found += [
-                Exchange(value, walked, gone, column, rest)
+                SiteSwap(value, walked, gone, column, rest)
                 for column, (value, walked) in enumerate(zip(values, steps, strict=True))
                 if column not in chosen
             ]
@@ -73,9 +73,11 @@ class Task:
         if self.aim == STEPS:
             return siting.p_median(self.seconds, self.count, weight=self.weight, fixed=self.must)
         if self.aim == WITHIN:
-            plan = siting.max_cover(self.seconds, self.count, LIMIT_S, weight=self.weight, fixed=self.must).siting
+            plan = siting.max_cover(
+                self.seconds, self.count, WALK_LIMIT_SECONDS, weight=self.weight, fixed=self.must
+            ).siting
         else:
-            plan = siting.p_centre(self.seconds, self.count, fixed=self.must, max_nodes=CASES)
+            plan = siting.p_centre(self.seconds, self.count, fixed=self.must, max_nodes=MAX_PROOF_CASES)
         while True:
             steps = int(self.weight @ self.seconds[:, list(plan.sites)].min(axis=1))
             best = next(iter(self.list_site_swaps(plan.sites)), None)
@@ -88,7 +90,7 @@ class Task:
         return replace(plan, sites=tuple(sites), assign=np.array(sites, np.int64)[nearest])
 
     def _build_cost_matrix(self) -> Ints:
-        return (self.seconds > LIMIT_S).astype(np.int64) if self.aim == WITHIN else self.seconds
+        return (self.seconds > WALK_LIMIT_SECONDS).astype(np.int64) if self.aim == WITHIN else self.seconds
 
     def verify(self, plan: siting.Siting) -> bool:
         """Check without a solver that a plan is feasible, has its stated value and is optimal."""
@@ -97,7 +99,7 @@ class Task:
         return siting.verify(self._build_cost_matrix(), self.count, plan, weight=self.weight, fixed=self.must)
 
 
-def pack(task: Task, plan: siting.Siting) -> bytes:
+def pack_siting_proof(task: SitingProblem, plan: siting.Siting) -> bytes:
     """Serialise a siting problem and its plan with everything needed to verify it again."""
     proof = plan.certificate
     out = io.BytesIO()
@@ -118,27 +120,29 @@ def pack(task: Task, plan: siting.Siting) -> bytes:
     return out.getvalue()
 
 
-def unpack(data: bytes) -> tuple[Task, siting.Siting]:
+def unpack_siting_proof(data: bytes) -> tuple[SitingProblem, siting.Siting]:
     """Return the siting problem and the plan in a stored proof."""
     with np.load(io.BytesIO(data), allow_pickle=False) as found:
         count, value, bound, proven, scale = found["figures"].tolist()
         seconds = found["seconds"].astype(np.int64)
-        task = Task(found["aim"].tobytes().decode(), count, seconds, found["weight"], tuple(found["must"].tolist()))
+        task = SitingProblem(
+            found["aim"].tobytes().decode(), count, seconds, found["weight"], tuple(found["must"].tolist())
+        )
         proof = siting.Certificate(scale, found["branch"], found["price"]) if scale else None
         sites = tuple(found["sites"].tolist())
         plan = siting.Siting(sites, found["assign"], value, bound, bool(proven), proof, len(found["branch"]), ())
     return task, plan
 
 
-def code(data: bytes) -> str:
+def compute_proof_code(data: bytes) -> str:
     """Compute a proof's printed check code, which changes whenever the proof does.
 
-    >>> code(b"") == code(b"0")
+    >>> compute_proof_code(b"") == compute_proof_code(b"0")
     False
     """
     return canon.code(sha256(data).hexdigest(), 16)
 
 
-def holds(data: bytes, told: str) -> bool:
+def is_siting_proof_valid(data: bytes, told: str) -> bool:
     """Return whether a stored proof has the register's check code and proves its plan optimal."""
-    return code(data) == told and Task.verify(*unpack(data))
+    return compute_proof_code(data) == told and SitingProblem.verify(*unpack_siting_proof(data))

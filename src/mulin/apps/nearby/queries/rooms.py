@@ -11,17 +11,17 @@ from numpy.typing import NDArray
 
 from mulin import canon
 from mulin.apps.nearby.queries import circle, proof
-from mulin.apps.nearby.queries.siting import LONG_S, figures, walks
-from mulin.apps.nearby.rules.rooms import FIRST, ROOMS, SLOTS, USABLE, Centre
+from mulin.apps.nearby.queries.siting import UNREACHABLE_SECONDS, compute_walking_seconds, summarize_walking_times
+from mulin.apps.nearby.rules.rooms import FIRST, ROOMS, SLOTS, USABLE_AREA_PERCENT, RoomPlanQuestion
 from mulin.core.places.walking import WalkingMap
 from mulin.core.refusals import Refusal, require
 from mulin.engines import reach, siting
 
 Ints = NDArray[np.int64]
-SITE, COMES_S, SECONDS = "centre", 15 * 60, 20.0
+SITE, CATCHMENT_SECONDS, SOLVER_TIME_LIMIT = "centre", 15 * 60, 20.0
 
 
-def _rooms(asked: Centre) -> list[siting.Room]:
+def _build_engine_rooms(asked: RoomPlanQuestion) -> list[siting.Room]:
     """Convert the wanted rooms to the engine's format; a most wanted room must open at least once."""
     kinds = [(code, wish, ROOMS[code]) for code, wish in asked.wishes if wish and code in ROOMS]
     return [
@@ -39,7 +39,7 @@ def _rooms(asked: Centre) -> list[siting.Room]:
     ]
 
 
-def _wishes(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
+def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
     """Estimate how many people in walking distance want each room in each time slot, omitting zeros."""
     found = []
     for room in rooms:
@@ -51,24 +51,26 @@ def _wishes(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
     return [wish for wish in found if wish.people]
 
 
-def reckon(ground: WalkingMap, people: Ints, place_path: str, asked: Centre) -> tuple[dict[str, Any], bytes]:
+def compute_room_plan(
+    ground: WalkingMap, people: Ints, place_path: str, asked: RoomPlanQuestion
+) -> tuple[dict[str, Any], bytes]:
     """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
     there = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
     require(there.edge[0] >= 0 and not there.island[0], _("这里没有路走得到，请点在路边。"))
-    seconds = walks(ground, circle.answer(ground, asked.pace).reach.cost, there)[:, 0]
+    seconds = compute_walking_seconds(ground, circle.compute_walking_times(ground, asked.pace).reach.cost, there)[:, 0]
     mine = np.array([path.startswith(place_path) for path in ground.buildings], bool)
-    near = mine & (seconds <= COMES_S)
+    near = mine & (seconds <= CATCHMENT_SECONDS)
     comers: Ints = people[near].sum(axis=0)
     registered = int(people[mine].sum())
     # Where not everybody is registered, scale the counts up to the population that was entered.
     if asked.people:
         comers = comers * asked.people // max(registered, 1)
-    rooms = _rooms(asked)
-    wishes = _wishes(rooms, comers)
+    rooms = _build_engine_rooms(asked)
+    wishes = _estimate_room_demand(rooms, comers)
     require(bool(wishes), _("一刻钟里走得到的人太少，算不出要哪些房间。"))
-    sites = {SITE: asked.area_m2 * USABLE // 100}
+    sites = {SITE: asked.area_m2 * USABLE_AREA_PERCENT // 100}
     try:
-        plan = siting.programme(sites, rooms, wishes, time_s=SECONDS)
+        plan = siting.programme(sites, rooms, wishes, time_s=SOLVER_TIME_LIMIT)
     except siting.Impossible as error:
         raise Refusal(_("最想要的房间放不下。请把面积写大些，或者少选几样最想要的。")) from error
     all_ages = people.sum(axis=1) * mine
@@ -79,18 +81,18 @@ def reckon(ground: WalkingMap, people: Ints, place_path: str, asked: Centre) -> 
         "usable": sites[SITE],
         "comers": int(comers.sum()),
         "registered": registered,
-        "after": figures(seconds[all_ages > 0].clip(max=LONG_S), all_ages[all_ages > 0]),
+        "after": summarize_walking_times(seconds[all_ages > 0].clip(max=UNREACHABLE_SECONDS), all_ages[all_ages > 0]),
         "area": {share: area for (_site, share), area in plan.area.items()},
         "open": [
-            [code, int(slot), area, _served(plan, wishes, code, slot)]
+            [code, int(slot), area, _count_people_served(plan, wishes, code, slot)]
             for (_s, code, slot), area in plan.offered.items()
         ],
         "wanted": [[wish.room, int(wish.slot), wish.people] for wish in wishes],
     }
-    return answer, _pack(sites, rooms, wishes, plan)
+    return answer, _pack_room_plan(sites, rooms, wishes, plan)
 
 
-def _served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: str) -> int:
+def _count_people_served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: str) -> int:
     return sum(
         count
         for (number, _site), count in plan.served.items()
@@ -98,7 +100,9 @@ def _served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: 
     )
 
 
-def _pack(sites: dict[str, int], rooms: list[siting.Room], wishes: list[siting.Wish], plan: siting.Programme) -> bytes:
+def _pack_room_plan(
+    sites: dict[str, int], rooms: list[siting.Room], wishes: list[siting.Wish], plan: siting.Programme
+) -> bytes:
     """Serialise a room plan with everything needed to check it again."""
     told = {
         "sites": sites,
@@ -112,9 +116,9 @@ def _pack(sites: dict[str, int], rooms: list[siting.Room], wishes: list[siting.W
     return canon.dumps(told).encode()
 
 
-def holds(data: bytes, told: str) -> bool:
+def is_room_plan_valid(data: bytes, told: str) -> bool:
     """Return whether a room plan has the register's code and is feasible; optimality rests on HiGHS."""
-    if proof.code(data) != told:
+    if proof.compute_proof_code(data) != told:
         return False
     found = json.loads(data)
     plan = siting.Programme(

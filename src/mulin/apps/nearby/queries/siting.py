@@ -10,32 +10,32 @@ from django.utils.translation import gettext as _
 from numpy.typing import NDArray
 
 from mulin.apps.nearby.queries import circle
-from mulin.apps.nearby.queries.proof import Task
-from mulin.apps.nearby.rules.paces import LIMIT_S
-from mulin.apps.nearby.rules.siting import WHO, Question
+from mulin.apps.nearby.queries.proof import SitingProblem
+from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
+from mulin.apps.nearby.rules.siting import TARGET_GROUPS, SitingQuestion
 from mulin.core.places.walking import WalkingMap
 from mulin.core.refusals import require
 from mulin.engines import reach, siting
 
-LONG_S = 3 * 3600  # who cannot get there at all walks three hours, as the reckoning sees it
+UNREACHABLE_SECONDS = 3 * 3600  # who cannot get there at all walks three hours, as the reckoning sees it
 MOST_SITES = 1200
-MARGIN = 10  # hundredths: how much worse another plan may be to be named
-OTHERS = 5
+ALTERNATIVE_MARGIN_PERCENT = 10  # hundredths: how much worse another plan may be to be named
+MAX_ALTERNATIVES = 5
 
 Ints = NDArray[np.int64]
 
 
 @dataclass(frozen=True)
-class Found:
+class SitingResult:
     """The result of a siting study: the figures to store, and the problem and plan that prove them."""
 
     answer: dict[str, Any]
-    task: Task
+    task: SitingProblem
     plan: siting.Siting
 
 
 @dataclass(frozen=True)
-class Given:
+class SitingBaseline:
     """The situation before any new facility: each building's walking seconds and its counted residents."""
 
     cost: reach.Costs
@@ -47,7 +47,7 @@ class Given:
 
 
 @dataclass(frozen=True)
-class _Sites:
+class _CandidateSites:
     """The candidate sites of a study: keys, positions, and walking seconds from every building."""
 
     keys: tuple[str, ...]
@@ -55,7 +55,9 @@ class _Sites:
     seconds: Ints
 
 
-def _sites(ground: WalkingMap, cost: reach.Costs, place_path: str, asked: Question) -> _Sites:
+def _build_candidate_sites(
+    ground: WalkingMap, cost: reach.Costs, place_path: str, asked: SitingQuestion
+) -> _CandidateSites:
     never = set(asked.never)
     if asked.only:
         keys = [key for key in dict.fromkeys(asked.only) if key not in never]
@@ -69,45 +71,53 @@ def _sites(ground: WalkingMap, cost: reach.Costs, place_path: str, asked: Questi
     require(len(near) >= asked.count, _("能放的地方不够：要接在路上才算。请多选几处。"))
     require(len(near) <= MOST_SITES, _("能放的地方太多了，请在图上点出合适的几处。"))
     snap = snap.take(near)
-    return _Sites(tuple(keys[number] for number in near.tolist()), snap, walks(ground, cost, snap))
+    return _CandidateSites(
+        tuple(keys[number] for number in near.tolist()), snap, compute_walking_seconds(ground, cost, snap)
+    )
 
 
-def walks(ground: WalkingMap, cost: reach.Costs, there: reach.Snap) -> Ints:
-    """Return walking seconds as a (buildings, destinations) array, with `LONG_S` where unreachable."""
-    return reach.many_to_many(cost, ground.doors, there, LONG_S - 1).dense(LONG_S).astype(np.int64)
+def compute_walking_seconds(ground: WalkingMap, cost: reach.Costs, there: reach.Snap) -> Ints:
+    """Return walking seconds as a (buildings, destinations) array, with `UNREACHABLE_SECONDS` where unreachable."""
+    return (
+        reach.many_to_many(cost, ground.doors, there, UNREACHABLE_SECONDS - 1)
+        .dense(UNREACHABLE_SECONDS)
+        .astype(np.int64)
+    )
 
 
-def staying(known: circle.Answer, asked: Question) -> tuple[int, ...]:
+def list_remaining_facilities(known: circle.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
     """Return the indices of a need's existing facilities that the study does not remove."""
     there = known.numbers.get(asked.need, ())
     return tuple(number for number in there if str(known.ground.facilities[number].uuid) not in asked.gone)
 
 
-def given(ground: WalkingMap, people: Ints, place_path: str, asked: Question) -> Given:
+def compute_siting_baseline(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingBaseline:
     """Compute the walking times of a place's residents without any new facility."""
-    known = circle.answer(ground, asked.pace)
-    cost, there, stays = known.reach.cost, known.numbers.get(asked.need, ()), staying(known, asked)
+    known = circle.compute_walking_times(ground, asked.pace)
+    cost, there, stays = known.reach.cost, known.numbers.get(asked.need, ()), list_remaining_facilities(known, asked)
     today, kept = (
-        walks(ground, cost, ground.places.take(np.array(those, np.int64))).min(axis=1, initial=LONG_S)
+        compute_walking_seconds(ground, cost, ground.places.take(np.array(those, np.int64))).min(
+            axis=1, initial=UNREACHABLE_SECONDS
+        )
         for those in (there, stays)
     )
     mine = np.array([path.startswith(place_path) for path in ground.buildings], bool)
-    weight = people[:, list(WHO[asked.who][1])].sum(axis=1) * mine
-    return Given(cost, today, kept, weight, len(there), mine)
+    weight = people[:, list(TARGET_GROUPS[asked.who][1])].sum(axis=1) * mine
+    return SitingBaseline(cost, today, kept, weight, len(there), mine)
 
 
-def reckon(ground: WalkingMap, people: Ints, place_path: str, asked: Question) -> Found:
+def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingResult:
     """Compute the best sites for a place's residents, keeping existing facilities except removed ones."""
-    now = given(ground, people, place_path, asked)
-    sites = _sites(ground, now.cost, place_path, asked)
+    now = compute_siting_baseline(ground, people, place_path, asked)
+    sites = _build_candidate_sites(ground, now.cost, place_path, asked)
     today, weight, mine = now.today, now.weight, now.mine
     walk = np.minimum(sites.seconds, now.kept[:, None])
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
-    counted = (weight > 0) & (walk.min(axis=1) < LONG_S)
+    counted = (weight > 0) & (walk.min(axis=1) < UNREACHABLE_SECONDS)
     require(counted.any(), _("这里没有登记这样的人，或者他们的楼没有接在路上。"))
     must = tuple(sites.keys.index(key) for key in asked.must if key in sites.keys)
     require(len(must) == len(asked.must), _("一定要放的地方里，有的没有接在路上。"))
-    task = Task(asked.aim, asked.count, walk[counted], weight[counted], must)
+    task = SitingProblem(asked.aim, asked.count, walk[counted], weight[counted], must)
     plan = task.solve()
     after = walk[:, list(plan.sites)].min(axis=1)
     answer = {
@@ -116,38 +126,40 @@ def reckon(ground: WalkingMap, people: Ints, place_path: str, asked: Question) -
         "proven": plan.proven and task.verify(plan),
         "cases": plan.certificate.cases if plan.certificate else 0,
         "sites": [
-            _site(ground, sites, column, int(weight[(after < now.kept) & (walk[:, column] == after)].sum()))
+            _build_site_summary(
+                ground, sites, column, int(weight[(after < now.kept) & (walk[:, column] == after)].sum())
+            )
             for column in plan.sites
         ],
         "choices": len(sites.keys),
         "there": now.there,
         "left_out": int(weight.sum() - weight[counted].sum()),
-        "before": figures(today[counted], weight[counted]) if now.there else None,
-        "after": figures(after[counted], weight[counted]),
-        "communities": _communities(ground, weight * counted, today, after),
-        "others": _others(ground, sites, task, plan),
-        "gained": _houses(ground, mine & (today > LIMIT_S) & (after <= LIMIT_S)),
-        "still": _houses(ground, mine & (after > LIMIT_S)),
+        "before": summarize_walking_times(today[counted], weight[counted]) if now.there else None,
+        "after": summarize_walking_times(after[counted], weight[counted]),
+        "communities": _summarize_by_community(ground, weight * counted, today, after),
+        "others": _list_alternative_sites(ground, sites, task, plan),
+        "gained": _list_building_paths(ground, mine & (today > WALK_LIMIT_SECONDS) & (after <= WALK_LIMIT_SECONDS)),
+        "still": _list_building_paths(ground, mine & (after > WALK_LIMIT_SECONDS)),
     }
-    return Found(answer, task, plan)
+    return SitingResult(answer, task, plan)
 
 
-def _houses(ground: WalkingMap, which: NDArray[np.bool_]) -> list[str]:
+def _list_building_paths(ground: WalkingMap, which: NDArray[np.bool_]) -> list[str]:
     return [ground.buildings[number] for number in np.flatnonzero(which).tolist()]
 
 
-def figures(seconds: Ints, weight: Ints) -> dict[str, int]:
+def summarize_walking_times(seconds: Ints, weight: Ints) -> dict[str, int]:
     """Return the number of people, those within ten minutes, and the mean and longest walk."""
     total = int(weight.sum())
     return {
         "people": total,
-        "within": int(weight[seconds <= LIMIT_S].sum()),
+        "within": int(weight[seconds <= WALK_LIMIT_SECONDS].sum()),
         "mean": int(weight @ seconds) // max(total, 1),
         "longest": int(seconds[weight > 0].max(initial=0)),
     }
 
 
-def _site(ground: WalkingMap, sites: _Sites, column: int, people: int = 0) -> dict[str, Any]:
+def _build_site_summary(ground: WalkingMap, sites: _CandidateSites, column: int, people: int = 0) -> dict[str, Any]:
     """Return a site's key, coordinates, nearest building and the number of people it would serve."""
     at = [int(sites.snap.lon7[column]), int(sites.snap.lat7[column])]
     key = sites.keys[column]
@@ -158,33 +170,40 @@ def _site(ground: WalkingMap, sites: _Sites, column: int, people: int = 0) -> di
     return {"key": sites.keys[column], "at": at, "near": key, "people": people}
 
 
-def _communities(ground: WalkingMap, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
+def _summarize_by_community(ground: WalkingMap, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
     """Return each community's path, residents, and those within ten minutes before and after."""
     home = np.array(["/".join(path.split("/")[:2]) + "/" for path in ground.buildings])
     found = []
     for path in np.unique(home[weight > 0]).tolist():
         own = weight * (home == path)
-        within = [int(own[seconds <= LIMIT_S].sum()) for seconds in (today, after)]
+        within = [int(own[seconds <= WALK_LIMIT_SECONDS].sum()) for seconds in (today, after)]
         found.append([path, int(own.sum()), *within])
     return found
 
 
-def _others(ground: WalkingMap, sites: _Sites, task: Task, plan: siting.Siting) -> list[dict[str, Any]]:
+def _list_alternative_sites(
+    ground: WalkingMap, sites: _CandidateSites, task: SitingProblem, plan: siting.Siting
+) -> list[dict[str, Any]]:
     """Return the best single-site alternative of each compound or hamlet, unless it is much worse."""
     best = task.to_comparable_value(plan.value)
-    seen = {_part(_site(ground, sites, column)["near"]) for column in plan.sites}
+    seen = {_get_parent_path(_build_site_summary(ground, sites, column)["near"]) for column in plan.sites}
     found: list[dict[str, Any]] = []
     for one in task.list_site_swaps(plan.sites):
-        if abs(task.to_comparable_value(one.value) - best) * 100 > best * MARGIN or len(found) == OTHERS:
+        if (
+            abs(task.to_comparable_value(one.value) - best) * 100 > best * ALTERNATIVE_MARGIN_PERCENT
+            or len(found) == MAX_ALTERNATIVES
+        ):
             break
-        site = _site(ground, sites, one.column)
-        if _part(site["near"]) in seen:
+        site = _build_site_summary(ground, sites, one.column)
+        if _get_parent_path(site["near"]) in seen:
             continue
-        seen.add(_part(site["near"]))
+        seen.add(_get_parent_path(site["near"]))
         time = task.seconds[:, [*one.rest, one.column]].min(axis=1)
-        found.append({**site, "instead": plan.sites.index(one.gone), "after": figures(time, task.weight)})
+        found.append(
+            {**site, "instead": plan.sites.index(one.gone), "after": summarize_walking_times(time, task.weight)}
+        )
     return found
 
 
-def _part(path: str) -> str:
+def _get_parent_path(path: str) -> str:
     return path.rstrip("/").rpartition("/")[0]

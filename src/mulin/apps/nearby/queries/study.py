@@ -12,15 +12,15 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import circle, proof, rooms, timetable
-from mulin.apps.nearby.queries.siting import staying
-from mulin.apps.nearby.queries.timetable import in_minutes
+from mulin.apps.nearby.queries.siting import list_remaining_facilities
+from mulin.apps.nearby.queries.timetable import convert_figures_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.places.models import Need, Place
 from mulin.core.places.walking import load_walking_map
 
 
-def titled(rows: Iterable[Study]) -> list[tuple[Study, str]]:
+def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
     """Pair each study with its title in the visitor's language."""
     called = {need.code: need.title for need in Need.objects.order_by("starts_on")}
 
@@ -33,31 +33,31 @@ def titled(rows: Iterable[Study]) -> list[tuple[Study, str]]:
     return [(row, title(row)) for row in rows]
 
 
-def holds(study: Study) -> bool:
+def is_study_proof_valid(study: Study) -> bool:
     """Return whether a study's proof matches its check code and still verifies."""
     if study.thread.kind == rules.ROOMS:
-        return rooms.holds(bytes(study.proof), study.code)
-    return proof.holds(bytes(study.proof), study.code)
+        return rooms.is_room_plan_valid(bytes(study.proof), study.code)
+    return proof.is_siting_proof_valid(bytes(study.proof), study.code)
 
 
-def _title(place: Place | None) -> str:
+def _format_site_name(place: Place | None) -> str:
     if place is None:
         return _("地图上已经没有的楼")
     above = place.parent.title if place.parent else ""
     return place.title if place.title.startswith(above) else f"{above} {place.title}"
 
 
-def told(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
-    """Build a study's template context; a public page omits communities below `rules.FEWEST` people."""
+def build_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
+    """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
     if study.thread.kind == rules.ROOMS:
-        return timetable.told(study, now)
-    asked, found = rules.read(json.loads(study.asked)), json.loads(study.answer or "{}")
+        return timetable.build_room_plan_context(study, now)
+    asked, found = rules.parse_siting_question(json.loads(study.asked)), json.loads(study.answer or "{}")
     wanted = Need.objects.filter(code=asked.need).order_by("-starts_on").first()
     context: dict[str, Any] = {
         "study": study,
         "asked": asked,
         "what": wanted.title if wanted else asked.need,
-        "who": rules.WHO[asked.who][0],
+        "who": rules.TARGET_GROUPS[asked.who][0],
         "pace": PACES[asked.pace],
         "aim": rules.AIMS[asked.aim],
         "state": rules.STATES[study.thread.state],
@@ -69,25 +69,25 @@ def told(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
     paths = {one["near"] for one in shown} | {path for path, *_more in found["communities"]}
     names = {row.path: row for row in Place.objects.filter(path__in=paths).select_related("parent")}
     for one in shown:
-        one["title"] = _title(names.get(one["near"]))
+        one["title"] = _format_site_name(names.get(one["near"]))
     for number, one in enumerate(found["others"], len(found["sites"]) + 1):
-        one["number"], one["after"] = number, in_minutes(one["after"])
+        one["number"], one["after"] = number, convert_figures_to_minutes(one["after"])
         one["instead"] = one["instead"] + 1
-    least = rules.FEWEST if everybody else 1
+    least = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     known = load_walking_map(now)
-    walked = circle.answer(known, asked.pace) if known else None
+    walked = circle.compute_walking_times(known, asked.pace) if known else None
     there = walked.numbers.get(asked.need, ()) if walked else ()
-    stays = staying(walked, asked) if walked else ()
+    stays = list_remaining_facilities(walked, asked) if walked else ()
     return context | {
-        "before": in_minutes(found["before"]),
-        "after": in_minutes(found["after"]),
+        "before": convert_figures_to_minutes(found["before"]),
+        "after": convert_figures_to_minutes(found["after"]),
         "communities": [
             (names[path].title, people, before, after)
             for path, people, before, after in found["communities"]
             if people >= least and path in names
         ],
-        "map": map_svg.sites(known, found, stays, label=_("新的放在哪里，哪些楼走得到")) if known else "",
-        "corners": map_svg.corners(known, found) if known else "",
+        "map": map_svg.draw_study_map(known, found, stays, label=_("新的放在哪里，哪些楼走得到")) if known else "",
+        "corners": map_svg.format_study_map_corners(known, found) if known else "",
         "stays": [known.facilities[number] for number in stays] if known else [],
         "gone": [known.facilities[number] for number in there if number not in stays] if known else [],
         "checked": None,

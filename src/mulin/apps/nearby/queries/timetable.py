@@ -11,25 +11,30 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.siting import LONG_S
+from mulin.apps.nearby.queries.siting import UNREACHABLE_SECONDS
 from mulin.apps.nearby.rules import rooms as rules
 from mulin.apps.nearby.rules.drawing import Frame
-from mulin.apps.nearby.rules.paces import PACES, minutes
+from mulin.apps.nearby.rules.paces import PACES, round_up_minutes
 from mulin.apps.nearby.rules.siting import STATES
 from mulin.core.places.walking import load_walking_map
 
-ROUND_M = 700  # of the map, to each side of the centre
+MAP_HALF_WIDTH_M = 700  # of the map, to each side of the centre
 
 
-def in_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
+def convert_figures_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
     """Convert walking figures to whole minutes; `far` means somebody cannot get there at all."""
     if found is None:
         return None
     longest = found["longest"]
-    return {**found, "mean": minutes(found["mean"]), "longest": minutes(longest), "far": longest >= LONG_S}
+    return {
+        **found,
+        "mean": round_up_minutes(found["mean"]),
+        "longest": round_up_minutes(longest),
+        "far": longest >= UNREACHABLE_SECONDS,
+    }
 
 
-def _walls(found: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _build_space_rows(found: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each shared space with its area and its use in every time slot, largest first."""
     slots: dict[str, list[list[dict[str, Any]]]] = {share: [[] for _slot in rules.SLOTS] for share in found["area"]}
     for code, slot, area, people in found["open"]:
@@ -39,7 +44,7 @@ def _walls(found: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [{"name": rules.SHARES[share], "area": area, "slots": slots[share]} for share, area in largest]
 
 
-def _wishes(asked: rules.Centre, found: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _build_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each requested room with its expected and served visitors, most wanted first."""
     rows = []
     for code, wish in sorted((one for one in asked.wishes if one[1]), key=lambda one: -one[1]):
@@ -49,9 +54,9 @@ def _wishes(asked: rules.Centre, found: Mapping[str, Any]) -> list[dict[str, Any
     return rows
 
 
-def told(study: Study, now: datetime) -> dict[str, Any]:
+def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     """Build the template context of a room plan."""
-    asked, found = rules.read(json.loads(study.asked)), json.loads(study.answer or "{}")
+    asked, found = rules.parse_room_plan_question(json.loads(study.asked)), json.loads(study.answer or "{}")
     context = {
         "study": study,
         "asked": asked,
@@ -62,16 +67,16 @@ def told(study: Study, now: datetime) -> dict[str, Any]:
     if not found:
         return context
     known = load_walking_map(now)
-    shown = Frame(*map_svg.spot_of(known, *asked.at), ROUND_M) if known else None
+    shown = Frame(*map_svg.project_to_metres(known, *asked.at), MAP_HALF_WIDTH_M) if known else None
     used = sum(found["area"].values())
     return context | {
         "slots": rules.SLOTS,
-        "walls": _walls(found),
-        "wishes": _wishes(asked, found),
+        "walls": _build_space_rows(found),
+        "wishes": _build_demand_rows(asked, found),
         "used": used,
         "left": found["usable"] - used,
-        "after": in_minutes(found["after"]),
-        "map": map_svg.picture(known, shown, [asked.at], label=_("中心在这里")) if known and shown else "",
+        "after": convert_figures_to_minutes(found["after"]),
+        "map": map_svg.draw_picker_map(known, shown, [asked.at], label=_("中心在这里")) if known and shown else "",
         "credit": known.credit if known else "",
         "checked": None,
     }

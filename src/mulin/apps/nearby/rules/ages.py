@@ -5,21 +5,21 @@ from __future__ import annotations
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-AGES: tuple[tuple[int, str | Promise], ...] = (  # the youngest of each group
+AGE_GROUPS: tuple[tuple[int, str | Promise], ...] = (  # the youngest of each group
     (0, _("6 岁以下")),
     (7, _("7 到 17 岁")),
     (18, _("18 到 59 岁")),
     (60, _("60 到 79 岁")),
     (80, _("80 岁以上")),
 )
-UNKNOWN = len(AGES)
-OLD = 3  # from this group on
+UNKNOWN_AGE_GROUP = len(AGE_GROUPS)
+FIRST_OLD_AGE_GROUP = 3  # from this group on
 
 
-def group(age: int | None) -> int:
+def get_age_group(age: int | None) -> int:
     """Return the index of an age's group; an unknown age has an extra group at the end.
 
-    >>> [group(age) for age in (0, 6, 7, 59, 60, 80, 101, None)]
+    >>> [get_age_group(age) for age in (0, 6, 7, 59, 60, 80, 101, None)]
     [0, 0, 1, 2, 3, 4, 4, 5]
     """
-    return UNKNOWN if age is None else sum(age >= youngest for youngest, _name in AGES) - 1
+    return UNKNOWN_AGE_GROUP if age is None else sum(age >= youngest for youngest, _name in AGE_GROUPS) - 1

@@ -11,10 +11,10 @@ from mulin.engines.reach import Leg
 SHORT_M = 25  # shorter pieces without a name are corners and crossings
 
 
-def stretches(legs: Sequence[Leg]) -> list[Leg]:
+def merge_route_legs(legs: Sequence[Leg]) -> list[Leg]:
     """Merge a route's legs, absorbing corners and crossings and joining legs along the same street.
 
-    >>> stretches([Leg("桂花路", "path", 90), Leg("", "path", 12, "直行"), Leg("桂花路", "path", 60, "直行")])
+    >>> merge_route_legs([Leg("桂花路", "path", 90), Leg("", "path", 12, "直行"), Leg("桂花路", "path", 60, "直行")])
     [Leg(name='桂花路', kind='path', metres=150, turn='')]
     """
     found: list[Leg] = []
@@ -29,22 +29,22 @@ def stretches(legs: Sequence[Leg]) -> list[Leg]:
     return found
 
 
-def metres(number: int) -> int:
+def round_walking_distance(number: int) -> int:
     """Round a distance to ten metres, or to fifty from one kilometre up.
 
-    >>> metres(3), metres(147), metres(1234)
+    >>> round_walking_distance(3), round_walking_distance(147), round_walking_distance(1234)
     (10, 150, 1250)
     """
     step = 50 if number >= 1000 else 10
     return max(step, (number + step // 2) // step * step)
 
 
-def told(legs: Sequence[Leg]) -> list[str]:
+def describe_route_steps(legs: Sequence[Leg]) -> list[str]:
     """Return one sentence of walking directions for each stretch of a route."""
     turns = {"左转": _("左转"), "右转": _("右转"), "掉头": _("往回走"), "直行": _("一直往前")}
     said = []
-    for leg in stretches(legs):
-        facts = {"name": leg.name, "metres": metres(leg.metres)}
+    for leg in merge_route_legs(legs):
+        facts = {"name": leg.name, "metres": round_walking_distance(leg.metres)}
         if leg.kind == "steps":
             text = _("走台阶 %(metres)s 米") % facts
         elif leg.kind == "ramp":

@@ -11,10 +11,10 @@ from math import atan2, degrees, hypot
 from typing import NamedTuple
 
 SIZE = 1000  # of the drawing, to each side
-LETTER = 26  # of street names
+LABEL_FONT_SIZE = 26  # of street names
 RADIUS = 30  # of a mark
 LEAST_M, MOST_M = 220, 900  # how far from the door the edge of the drawing lies
-_ASIDE = (0, 1, -1, 2, -2, 3, -3)
+_MARKER_OFFSETS = (0, 1, -1, 2, -2, 3, -3)
 
 Metres = tuple[float, float]
 Spot = tuple[int, int]
@@ -60,7 +60,7 @@ class Frame(NamedTuple):
         return Frame((max(xs) + min(xs)) / 2, (max(ys) + min(ys)) / 2, half)
 
 
-class Name(NamedTuple):
+class StreetLabel(NamedTuple):
     """A street name positioned and rotated along its street."""
 
     text: str
@@ -69,24 +69,24 @@ class Name(NamedTuple):
     angle: int
 
 
-def names(frame: Frame, streets: Iterable[tuple[str, Sequence[Metres]]]) -> list[Name]:
+def place_street_labels(frame: Frame, streets: Iterable[tuple[str, Sequence[Metres]]]) -> list[StreetLabel]:
     """Position each street name once, on the street's longest straight segment that has room for it."""
     best: dict[str, tuple[float, Spot, Spot]] = {}
     for text, course in streets:
         for one, other in pairwise([frame.to_drawing_units(at) for at in course if frame.contains_point(at)]):
             length = hypot(other[0] - one[0], other[1] - one[1])
-            if length > best.get(text, (LETTER * (len(text) + 1), one, other))[0]:
+            if length > best.get(text, (LABEL_FONT_SIZE * (len(text) + 1), one, other))[0]:
                 best[text] = (length, one, other)
     found = []
     for text, (_length, one, other) in best.items():
         angle = round(degrees(atan2(other[1] - one[1], other[0] - one[0])))
         # Turn the label by 180 degrees where it would otherwise be upside down.
         turned = angle - 180 if angle > 90 else angle + 180 if angle <= -90 else angle
-        found.append(Name(text, (one[0] + other[0]) // 2, (one[1] + other[1]) // 2, turned))
+        found.append(StreetLabel(text, (one[0] + other[0]) // 2, (one[1] + other[1]) // 2, turned))
     return found
 
 
-class Mark(NamedTuple):
+class MapMarker(NamedTuple):
     """A numbered map marker and the point it refers to; they differ where markers would overlap."""
 
     number: int
@@ -95,9 +95,11 @@ class Mark(NamedTuple):
     to: Spot
 
 
-def marks(frame: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[Spot] = ()) -> list[Mark]:
+def place_map_markers(
+    frame: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[Spot] = ()
+) -> list[MapMarker]:
     """Position a marker for each place in the frame, shifted aside until it overlaps no other."""
-    found: list[Mark] = []
+    found: list[MapMarker] = []
     busy = list(taken)
     step = 2 * RADIUS + 4
     low, high = RADIUS + 2, SIZE - RADIUS - 2
@@ -107,12 +109,12 @@ def marks(frame: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[Sp
         x, y = frame.to_drawing_units(at)
         spots = [
             (min(max(x + step * across, low), high), min(max(y + step * up, low), high))
-            for up in _ASIDE
-            for across in _ASIDE
+            for up in _MARKER_OFFSETS
+            for across in _MARKER_OFFSETS
         ]
         spots.sort(key=lambda spot: hypot(spot[0] - x, spot[1] - y))
         free = (spot for spot in spots if all(hypot(spot[0] - a, spot[1] - b) >= step - 3 for a, b in busy))
         chosen = next(free, spots[0])
         busy.append(chosen)
-        found.append(Mark(number, *chosen, (x, y)))
+        found.append(MapMarker(number, *chosen, (x, y)))
     return found

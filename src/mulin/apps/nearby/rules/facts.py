@@ -6,10 +6,10 @@ from typing import Any
 
 from mulin.core.places.models import Facility
 
-KEPT = ("need", "name", "lat_e7", "lon_e7", "hours", "step_free", "capacity")
+RECORDED_FIELDS = ("need", "name", "lat_e7", "lon_e7", "hours", "step_free", "capacity")
 
 
-def facts_of(row: Facility) -> dict[str, Any]:
+def build_facility_payload(row: Facility) -> dict[str, Any]:
     """Return a facility's details for a register entry; `ends` is its last day."""
-    facts = {name: getattr(row, name) for name in KEPT}
+    facts = {name: getattr(row, name) for name in RECORDED_FIELDS}
     return {"place": str(row.uuid), **facts, "ends": row.ends_on.isoformat() if row.ends_on else ""}

@@ -5,8 +5,8 @@ from __future__ import annotations
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-LIMIT_S = 600  # ten minutes
-FAR_S = 2700  # how far to look for what is not within them
+WALK_LIMIT_SECONDS = 600  # ten minutes
+SEARCH_LIMIT_SECONDS = 2700  # how far to look for what is not within them
 OLD = "old"
 PACES: dict[str, str | Promise] = {  # the profiles of `engines.reach`, the slowest feet first
     OLD: _("老人"),
@@ -16,10 +16,10 @@ PACES: dict[str, str | Promise] = {  # the profiles of `engines.reach`, the slow
 }
 
 
-def minutes(seconds: int) -> int:
+def round_up_minutes(seconds: int) -> int:
     """Convert seconds to whole minutes, rounding up, and at least one.
 
-    >>> minutes(1), minutes(60), minutes(61), minutes(600), minutes(601)
+    >>> round_up_minutes(1), round_up_minutes(60), round_up_minutes(61), round_up_minutes(600), round_up_minutes(601)
     (1, 1, 2, 10, 11)
     """
     return max(1, -(-seconds // 60))

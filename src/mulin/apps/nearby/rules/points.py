@@ -10,10 +10,10 @@ _POINT = re.compile(r"\s*(-?\d{1,3}(?:\.\d{1,9})?)\s*[,，\s]\s*(-?\d{1,2}(?:\.\
 Point = tuple[int, int]  # lon_e7, lat_e7
 
 
-def read_points(text: str) -> list[Point] | None:
+def parse_map_points(text: str) -> list[Point] | None:
     """Parse text into map points; return None if any part is not a valid point.
 
-    >>> read_points("120.01, 30.002；120.02,30.003"), read_points(""), read_points("here")
+    >>> parse_map_points("120.01, 30.002；120.02,30.003"), parse_map_points(""), parse_map_points("here")
     ([(1200100000, 300020000), (1200200000, 300030000)], [], None)
     """
     found = []
@@ -27,10 +27,10 @@ def read_points(text: str) -> list[Point] | None:
     return found
 
 
-def write_points(points: list[Point]) -> str:
+def format_map_points(points: list[Point]) -> str:
     """Format map points as `longitude,latitude` text.
 
-    >>> write_points([(1200100000, 300020000)])
+    >>> format_map_points([(1200100000, 300020000)])
     '120.0100000,30.0020000'
     """
     return "; ".join(f"{lon / E7:.7f},{lat / E7:.7f}" for lon, lat in points)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.refusals import require
 
 SLOTS: tuple[str | Promise, ...] = (_("平日上午"), _("平日下午"), _("平日晚上"), _("周末"))
-USABLE = 70  # hundredths of the floor that are rooms; the rest is corridors, stairs, toilets
+USABLE_AREA_PERCENT = 70  # hundredths of the floor that are rooms; the rest is corridors, stairs, toilets
 LEAST_M2, MOST_M2 = 100, 30_000
 MOST_PEOPLE = 1_000_000
 LEFT_OUT, MAY, WANTED, FIRST = 0, 1, 2, 3
@@ -19,7 +19,7 @@ WISHES: dict[int, str | Promise] = {FIRST: _("最想要"), WANTED: _("想要"), 
 
 
 @dataclass(frozen=True)
-class Kind:
+class RoomType:
     """A kind of room, with its size limits and expected attendance.
 
     Kinds with the same `share` take turns in one space. `ages`: how many of 1,000 people in each group of
@@ -46,24 +46,24 @@ SHARES: dict[str, str | Promise] = {
     "little": _("照看孩子"),
 }
 # Local defaults, to be replaced by what a survey of the residents says.
-ROOMS: dict[str, Kind] = {
-    "reading": Kind(_("阅览室"), "quiet", 60, 600, 25, (15, 90, 18, 60, 24, 24), (60, 80, 50, 100)),
-    "painting": Kind(_("书画室"), "quiet", 40, 200, 30, (0, 24, 6, 36, 12, 9), (80, 100, 30, 60)),
-    "course": Kind(_("课堂"), "class", 50, 400, 18, (0, 0, 18, 75, 24, 24), (80, 100, 70, 40)),
-    "pupils": Kind(_("孩子放学后做功课"), "class", 50, 400, 25, (0, 270, 0, 0, 0, 0), (0, 100, 40, 50)),
-    "dancing": Kind(_("唱歌跳舞"), "hall", 80, 600, 30, (0, 12, 15, 105, 12, 18), (100, 40, 100, 60)),
-    "canteen": Kind(_("老年食堂"), "hall", 80, 500, 15, (0, 0, 0, 90, 210, 24), (100, 0, 50, 80)),
-    "clinic": Kind(_("卫生站"), "health", 80, 400, 60, (24, 9, 9, 24, 45, 12), (100, 70, 0, 40)),
-    "recovery": Kind(_("康复锻炼"), "health", 60, 300, 50, (0, 0, 3, 18, 36, 6), (100, 100, 0, 30)),
-    "insurance": Kind(_("社保和证件窗口"), "counter", 40, 300, 50, (0, 0, 9, 12, 6, 6), (100, 80, 0, 30)),
-    "household": Kind(_("家政和修理"), "counter", 20, 120, 50, (0, 0, 6, 6, 6, 3), (100, 80, 30, 60)),
-    "day_care": Kind(_("老人白天照料"), "care", 100, 600, 60, (0, 0, 0, 6, 90, 3), (100, 100, 0, 30)),
-    "nursery": Kind(_("小小孩照看"), "little", 60, 300, 50, (180, 0, 0, 0, 0, 0), (100, 100, 0, 20)),
+ROOMS: dict[str, RoomType] = {
+    "reading": RoomType(_("阅览室"), "quiet", 60, 600, 25, (15, 90, 18, 60, 24, 24), (60, 80, 50, 100)),
+    "painting": RoomType(_("书画室"), "quiet", 40, 200, 30, (0, 24, 6, 36, 12, 9), (80, 100, 30, 60)),
+    "course": RoomType(_("课堂"), "class", 50, 400, 18, (0, 0, 18, 75, 24, 24), (80, 100, 70, 40)),
+    "pupils": RoomType(_("孩子放学后做功课"), "class", 50, 400, 25, (0, 270, 0, 0, 0, 0), (0, 100, 40, 50)),
+    "dancing": RoomType(_("唱歌跳舞"), "hall", 80, 600, 30, (0, 12, 15, 105, 12, 18), (100, 40, 100, 60)),
+    "canteen": RoomType(_("老年食堂"), "hall", 80, 500, 15, (0, 0, 0, 90, 210, 24), (100, 0, 50, 80)),
+    "clinic": RoomType(_("卫生站"), "health", 80, 400, 60, (24, 9, 9, 24, 45, 12), (100, 70, 0, 40)),
+    "recovery": RoomType(_("康复锻炼"), "health", 60, 300, 50, (0, 0, 3, 18, 36, 6), (100, 100, 0, 30)),
+    "insurance": RoomType(_("社保和证件窗口"), "counter", 40, 300, 50, (0, 0, 9, 12, 6, 6), (100, 80, 0, 30)),
+    "household": RoomType(_("家政和修理"), "counter", 20, 120, 50, (0, 0, 6, 6, 6, 3), (100, 80, 30, 60)),
+    "day_care": RoomType(_("老人白天照料"), "care", 100, 600, 60, (0, 0, 0, 6, 90, 3), (100, 100, 0, 30)),
+    "nursery": RoomType(_("小小孩照看"), "little", 60, 300, 50, (180, 0, 0, 0, 0, 0), (100, 100, 0, 20)),
 }
 
 
 @dataclass(frozen=True)
-class Centre:
+class RoomPlanQuestion:
     """The input of a room plan: floor area, position (degrees in e7), walking pace and each room's priority.
 
     `people`: how many really live there, where the register does not hold everybody; 0 takes the register's count.
@@ -81,18 +81,18 @@ class Centre:
         return {**asdict(self), "at": list(self.at), "wishes": dict(self.wishes)}
 
 
-def read(plain: dict[str, Any]) -> Centre:
+def parse_room_plan_question(plain: dict[str, Any]) -> RoomPlanQuestion:
     """Build a room plan's question from its stored dictionary.
 
-    >>> asked = Centre(5000, (1200000000, 300000000), (("reading", FIRST),))
-    >>> read(asked.plain()) == asked
+    >>> asked = RoomPlanQuestion(5000, (1200000000, 300000000), (("reading", FIRST),))
+    >>> parse_room_plan_question(asked.plain()) == asked
     True
     """
     lon, lat = plain["at"]
-    return Centre(**{**plain, "at": (lon, lat), "wishes": tuple(plain["wishes"].items())})
+    return RoomPlanQuestion(**{**plain, "at": (lon, lat), "wishes": tuple(plain["wishes"].items())})
 
 
-def check(asked: Centre) -> None:
+def require_valid_room_question(asked: RoomPlanQuestion) -> None:
     """Refuse a room plan's question with an impossible area or population, or without any room."""
     require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积请写 100 到 30000 平方米。"))
     require(0 <= asked.people <= MOST_PEOPLE, _("住的人数请写到一百万为止。"))

@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.nearby.rules.ages import AGES, OLD, UNKNOWN
+from mulin.apps.nearby.rules.ages import AGE_GROUPS, FIRST_OLD_AGE_GROUP, UNKNOWN_AGE_GROUP
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.refusals import require
 
@@ -18,22 +18,24 @@ AIMS: dict[str, str | Promise] = {
     WITHIN: _("十分钟走得到的人最多"),
     FAR: _("住得最远的人也不太远"),
 }
-WHO: dict[str, tuple[str | Promise, tuple[int, ...]]] = {  # the groups of `rules.ages` that are counted
-    "all": (_("所有人"), tuple(range(UNKNOWN + 1))),
-    "old": (_("60 岁以上"), tuple(range(OLD, UNKNOWN))),
-    **{f"age{number}": (name, (number,)) for number, (_youngest, name) in enumerate(AGES)},
+TARGET_GROUPS: dict[str, tuple[str | Promise, tuple[int, ...]]] = {  # the groups of `rules.ages` that are counted
+    "all": (_("所有人"), tuple(range(UNKNOWN_AGE_GROUP + 1))),
+    "old": (_("60 岁以上"), tuple(range(FIRST_OLD_AGE_GROUP, UNKNOWN_AGE_GROUP))),
+    **{f"age{number}": (name, (number,)) for number, (_youngest, name) in enumerate(AGE_GROUPS)},
 }
-MOST_NEW = 5
-FEWEST = 10  # people: a study for fewer is shown to nobody, a community with fewer is not listed for everybody
+MAX_NEW_SITES = 5
+MIN_PEOPLE_TO_PUBLISH = (
+    10  # people: a study for fewer is shown to nobody, a community with fewer is not listed for everybody
+)
 
 SITING, ROOMS = "siting", "rooms"  # kinds of study: where it stands, and what goes into it (`rules.rooms`)
 ASKED, FOUND, SHOWN = "asked", "found", "shown"
 STATES: dict[str, str | Promise] = {ASKED: _("测算中"), FOUND: _("待公开"), SHOWN: _("已公开")}
-_BEFORE = {ASKED: "", FOUND: ASKED, SHOWN: FOUND}
+_PREVIOUS_STATE = {ASKED: "", FOUND: ASKED, SHOWN: FOUND}
 
 
 @dataclass(frozen=True)
-class Question:
+class SitingQuestion:
     """The input of a siting study: the need, the number of sites, the target group and the constraints.
 
     A site is the path of a building, or a map point as `longitude,latitude` in e7. `inside`: the
@@ -57,35 +59,38 @@ class Question:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
-def read(plain: dict[str, Any]) -> Question:
+def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
     """Build a siting question from its stored dictionary.
 
-    >>> asked = Question("canteen", must=("BG/GH/3/",))
-    >>> read(asked.plain()) == asked
+    >>> asked = SitingQuestion("canteen", must=("BG/GH/3/",))
+    >>> parse_siting_question(asked.plain()) == asked
     True
     """
-    names = {field.name for field in fields(Question)}
+    names = {field.name for field in fields(SitingQuestion)}
     found: dict[str, Any] = {
         name: tuple(value) if isinstance(value, list) else value for name, value in plain.items() if name in names
     }
-    return Question(**found)
+    return SitingQuestion(**found)
 
 
-def check(asked: Question) -> None:
+def require_valid_siting_question(asked: SitingQuestion) -> None:
     """Refuse a siting question with unknown options or contradictory constraints."""
-    require(asked.aim in AIMS and asked.who in WHO and asked.pace in PACES, _("请选为了谁、按谁的脚步、要怎样算好。"))
-    require(1 <= asked.count <= MOST_NEW, _("一次可以放一处到五处。"))
+    require(
+        asked.aim in AIMS and asked.who in TARGET_GROUPS and asked.pace in PACES,
+        _("请选为了谁、按谁的脚步、要怎样算好。"),
+    )
+    require(1 <= asked.count <= MAX_NEW_SITES, _("一次可以放一处到五处。"))
     require(len(asked.must) <= asked.count, _("一定要放的地方比要放的还多。"))
     require(not set(asked.must) & set(asked.never), _("同一个地方不能又一定要放，又不能放。"))
     require(not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("能放的地方不够，请再点几处。"))
 
 
-def step(state: str, verb: str) -> str:
+def compute_next_study_state(state: str, verb: str) -> str:
     """Return a study's state after an event named `<kind>_<new state>`, refusing one out of order.
 
-    >>> step("", "siting_asked"), step("asked", "siting_found")
+    >>> compute_next_study_state("", "siting_asked"), compute_next_study_state("asked", "siting_found")
     ('asked', 'found')
     """
     after = verb.rpartition("_")[2]
-    require(state == _BEFORE[after], _("这件事现在不能这样做，请刷新看看。"))
+    require(state == _PREVIOUS_STATE[after], _("这件事现在不能这样做，请刷新看看。"))
     return after

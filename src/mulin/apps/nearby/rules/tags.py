@@ -9,7 +9,7 @@ from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.refusals import Refusal
 
 KEYS = ("amenity", "shop", "leisure", "healthcare", "highway")
-_MEETS: tuple[tuple[str, str, frozenset[str]], ...] = (  # need, key, values; the first that fits
+_NEEDS_BY_TAG: tuple[tuple[str, str, frozenset[str]], ...] = (  # need, key, values; the first that fits
     ("market", "shop", frozenset({"supermarket", "convenience", "greengrocer", "butcher", "seafood", "grocery"})),
     ("market", "amenity", frozenset({"marketplace"})),
     ("pharmacy", "amenity", frozenset({"pharmacy"})),
@@ -28,23 +28,25 @@ _MEETS: tuple[tuple[str, str, frozenset[str]], ...] = (  # need, key, values; th
     ("parcel", "amenity", frozenset({"post_office", "parcel_locker"})),
     ("repair", "shop", frozenset({"shoe_repair", "tailor", "locksmith", "repair"})),
 )
-_NO_HOME = frozenset({"garage", "garages", "shed", "roof", "carport", "hut", "greenhouse", "barn", "ruins", "service"})
+_NON_RESIDENTIAL = frozenset(
+    {"garage", "garages", "shed", "roof", "carport", "hut", "greenhouse", "barn", "ruins", "service"}
+)
 
 
-def need_of(tags: Mapping[str, str]) -> str:
+def get_need_from_tags(tags: Mapping[str, str]) -> str:
     """Return the code of the need that OpenStreetMap tags describe; empty if none, or if it is private.
 
-    >>> need_of({"amenity": "pharmacy"}), need_of({"shop": "tailor"}), need_of({"shop": "boat"})
+    >>> get_need_from_tags({"amenity": "pharmacy"}), get_need_from_tags({"shop": "tailor"}), get_need_from_tags({"shop": "boat"})
     ('pharmacy', 'repair', '')
-    >>> need_of({"amenity": "library", "access": "private"})
+    >>> get_need_from_tags({"amenity": "library", "access": "private"})
     ''
     """
     if tags.get("access") in {"private", "no"}:
         return ""
-    return next((need for need, key, values in _MEETS if tags.get(key) in values), "")
+    return next((need for need, key, values in _NEEDS_BY_TAG if tags.get(key) in values), "")
 
 
-def hours_of(tags: Mapping[str, str]) -> str:
+def get_hours_from_tags(tags: Mapping[str, str]) -> str:
     """Return the opening hours in OpenStreetMap tags in short form; empty if absent or too complex."""
     try:
         hours = parse_opening_hours(tags.get("opening_hours", ""))
@@ -53,11 +55,11 @@ def hours_of(tags: Mapping[str, str]) -> str:
     return hours.text if hours else ""
 
 
-def step_free_of(tags: Mapping[str, str]) -> str:
+def get_step_free_from_tags(tags: Mapping[str, str]) -> str:
     """Return the wheelchair access given in OpenStreetMap tags; empty if unknown."""
     return {"yes": StepFree.YES.value, "no": StepFree.NO.value}.get(tags.get("wheelchair", ""), "")
 
 
-def is_home(tags: Mapping[str, str]) -> bool:
+def is_residential_building(tags: Mapping[str, str]) -> bool:
     """Return whether OpenStreetMap tags describe a building that people may live in."""
-    return "building" in tags and tags["building"] not in _NO_HOME
+    return "building" in tags and tags["building"] not in _NON_RESIDENTIAL

@@ -12,7 +12,7 @@ from mulin.core.priorities import BudgetOptionRow
 from mulin.engines.budget import State
 
 
-def _codes() -> dict[str, str]:
+def _map_room_names_to_codes() -> dict[str, str]:
     found: dict[str, str] = {}
     for language in ("zh-hans", "en"):
         with override(language):
@@ -20,12 +20,12 @@ def _codes() -> dict[str, str]:
     return found
 
 
-def taken(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
+def derive_room_wishes(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
     """Return each room's priority from the rows of a vote or survey, and the options that are no room.
 
     A chosen option is most wanted, a ticked one is wanted, and one that nobody ticked is left out.
     """
-    codes = _codes()
+    codes = _map_room_names_to_codes()
     wishes: dict[str, int] = {}
     unknown = []
     for row in rows:

@@ -15,13 +15,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.nearby import map_svg, paper
-from mulin.apps.nearby.forms.where import WhereForm
+from mulin.apps.nearby.forms.where import AddressForm
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import circle, coming
-from mulin.apps.nearby.queries.circle import Answer, Near
-from mulin.apps.nearby.queries.study import titled
-from mulin.apps.nearby.queries.unmeasured import group_by_need, list_offers
-from mulin.apps.nearby.rules.directions import told
+from mulin.apps.nearby.queries.circle import NearestFacility, WalkingTimes
+from mulin.apps.nearby.queries.study import attach_study_titles
+from mulin.apps.nearby.queries.unmeasured import group_facilities_by_need, list_community_facilities
+from mulin.apps.nearby.rules.directions import describe_route_steps
 from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.core.exports import NOBODY, render_printout
 from mulin.core.pages import Request, declare_page_access
@@ -32,11 +32,11 @@ from mulin.core.places.walking import WalkingMap, has_walking_network, load_walk
 from mulin.core.records.days import to_local_date
 from mulin.core.submit import refusal_as_form_error
 
-HOUSES, STUDIES = 60, 5
+HOUSES_PER_PAGE, MAX_STUDIES = 60, 5
 NO_MAP = gettext_lazy("街道还没有放上地图，走多久还不知道。街道办可以补上。")
 
 
-class Asked(NamedTuple):
+class WalkOptions(NamedTuple):
     """The query options of a page: the walking pace, and whether to show only what is open now."""
 
     pace: str
@@ -48,17 +48,17 @@ class Asked(NamedTuple):
         return f"?pace={self.pace}{'&open=1' if self.open else ''}"
 
 
-def asked(request: Request) -> Asked:
+def parse_walk_options(request: Request) -> WalkOptions:
     """Read the pace and the open-now flag from the query string; the default is an older person's pace."""
     pace = request.GET.get("pace", "")
-    return Asked(pace if pace in PACES else OLD, request.GET.get("open") == "1")
+    return WalkOptions(pace if pace in PACES else OLD, request.GET.get("open") == "1")
 
 
 @declare_page_access(everybody=True)
-def where(request: Request) -> HttpResponse:
+def choose_home_building(request: Request) -> HttpResponse:
     """Let a resident find their building by its number or in a community's list."""
     known = has_walking_network()
-    form = WhereForm(request.GET if "community" in request.GET else None, communities=list_communities())
+    form = AddressForm(request.GET if "community" in request.GET else None, communities=list_communities())
     if not known:
         form.fields["door"].help_text = _("比如 3幢")
     form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
@@ -69,21 +69,26 @@ def where(request: Request) -> HttpResponse:
             with refusal_as_form_error(form, "door"):
                 return redirect("nearby:building", resolve_address(home.path, door)[0].uuid)
         rows = Place.objects.filter(kind=Kind.BUILDING, path__startswith=home.path, lat_e7__isnull=False)
-        houses = Paginator(rows.select_related("parent").order_by("parent__path", "pk"), HOUSES).get_page(
+        houses = Paginator(rows.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE).get_page(
             request.GET.get("page")
         )
         if not (known and houses):
             now = timezone.now()
-            houses, listed = None, {"home": home, "offers": list_offers(home.path, now), "why": NO_MAP}
-            listed["coming"] = coming.who_comes(home.path, to_local_date(now))
+            houses, listed = None, {"home": home, "offers": list_community_facilities(home.path, now), "why": NO_MAP}
+            listed["coming"] = coming.list_home_services(home.path, to_local_date(now))
     shown = Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
-    context = {"form": form, "houses": houses, "known": known, "studies": titled(shown.order_by("-found_at")[:STUDIES])}
+    context = {
+        "form": form,
+        "houses": houses,
+        "known": known,
+        "studies": attach_study_titles(shown.order_by("-found_at")[:MAX_STUDIES]),
+    }
     return render(
-        request, "nearby/where.html", {**context, **listed, "hers": _her_building(request) if known else None}
+        request, "nearby/where.html", {**context, **listed, "hers": _find_viewer_building(request) if known else None}
     )
 
 
-def _her_building(request: Request) -> Place | None:
+def _find_viewer_building(request: Request) -> Place | None:
     """Return the signed-in resident's building, if it is on the map."""
     if not request.viewer.person:
         return None
@@ -91,13 +96,13 @@ def _her_building(request: Request) -> Place | None:
     return Place.objects.filter(kind=Kind.BUILDING, path__in=list_path_prefixes(door), lat_e7__isnull=False).first()
 
 
-def _find_building(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
+def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
     """Return a building, and the map if walking times can be computed from that building."""
     place, known = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING), load_walking_map(now)
     return place, known if known and known.is_connected(place.path) else None
 
 
-def _describe_unmeasured(place: Place, now: datetime) -> dict[str, Any]:
+def _build_unmeasured_context(place: Place, now: datetime) -> dict[str, Any]:
     """Build the page context for a building without walking times, including the reason."""
     if not has_walking_network():
         why = str(NO_MAP)
@@ -109,32 +114,34 @@ def _describe_unmeasured(place: Place, now: datetime) -> dict[str, Any]:
         "place": place,
         "address": format_full_address(place),
         "why": why,
-        "offers": list_offers(place.path, now),
-        "coming": list(coming.who_comes(place.path, to_local_date(now))),
+        "offers": list_community_facilities(place.path, now),
+        "coming": list(coming.list_home_services(place.path, to_local_date(now))),
         "day": to_local_date(now),
     }
 
 
-def _answer(known: WalkingMap, want: Asked, now: datetime) -> Answer:
-    return circle.answer(known, want.pace, at=now if want.open else None)
+def _get_walking_times(known: WalkingMap, want: WalkOptions, now: datetime) -> WalkingTimes:
+    return circle.compute_walking_times(known, want.pace, at=now if want.open else None)
 
 
-def _drawn(answer: Answer, number: int, found: list[Near]) -> SafeString:
+def _draw_ten_minute_map(answer: WalkingTimes, number: int, found: list[NearestFacility]) -> SafeString:
     places = [(one.number, one.at) for one in found if one.within]
     label = _("从家里走十分钟能到的地方；号码和名单里的一样")
-    return map_svg.circle(answer.ground, number, places, circle.area(answer, number), label=label)
+    return map_svg.draw_building_surroundings(
+        answer.ground, number, places, circle.compute_ten_minute_area(answer, number), label=label
+    )
 
 
 @declare_page_access(everybody=True)
-def building(request: Request, uuid: UUID) -> HttpResponse:
+def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's walking time to each need, with a map."""
-    now, want = timezone.now(), asked(request)
-    place, known = _find_building(uuid, now)
+    now, want = timezone.now(), parse_walk_options(request)
+    place, known = _get_building_and_map(uuid, now)
     if known is None:
-        return render(request, "nearby/building_unmeasured.html", _describe_unmeasured(place, now))
+        return render(request, "nearby/building_unmeasured.html", _build_unmeasured_context(place, now))
     number = known.number[place.path]
-    answer = _answer(known, want, now)
-    found = circle.nearest(answer, number)
+    answer = _get_walking_times(known, want, now)
+    found = circle.list_nearest_facilities(answer, number)
     near = [one for one in found if one.within]
     rivals = known.list_unmapped_facilities(place.path)
     context = {
@@ -146,23 +153,23 @@ def building(request: Request, uuid: UUID) -> HttpResponse:
         "far": [one for one in found if not one.within and one.need.counts and (one.facility or not one.unplaced)],
         "counted": sum(one.need.counts for one in found),
         "reached": sum(one.need.counts for one in near),
-        "offers": group_by_need(known.needs, rivals, now) if rivals else [],
-        "map": _drawn(answer, number, near),
-        "coming": coming.who_comes(place.path, known.day),
+        "offers": group_facilities_by_need(known.needs, rivals, now) if rivals else [],
+        "map": _draw_ten_minute_map(answer, number, near),
+        "coming": coming.list_home_services(place.path, known.day),
         "credit": known.credit,
     }
     return render(request, "nearby/building.html", context)
 
 
 @declare_page_access(everybody=True)
-def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
+def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     """Show directions from a building to the nearest facility of one need."""
-    now, want = timezone.now(), asked(request)
-    place, known = _find_building(uuid, now)
+    now, want = timezone.now(), parse_walk_options(request)
+    place, known = _get_building_and_map(uuid, now)
     if known is None:
         return redirect("nearby:building", uuid)
     number = known.number[place.path]
-    found = circle.way(_answer(known, want, now), number, need)
+    found = circle.find_route_to_need(_get_walking_times(known, want, now), number, need)
     if found is None:
         raise Http404
     if not found.facility and any(row.need == need for row in known.list_unmapped_facilities(place.path)):
@@ -172,8 +179,10 @@ def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
         "address": format_full_address(place),
         "want": want,
         "way": found,
-        "steps": told(found.route.legs),
-        "map": map_svg.route(known, number, found.route.points, label=_("从家里走过去的路；下面用话说了一遍"))
+        "steps": describe_route_steps(found.route.legs),
+        "map": map_svg.draw_walking_route(
+            known, number, found.route.points, label=_("从家里走过去的路；下面用话说了一遍")
+        )
         if found.facility
         else "",
         "credit": known.credit,
@@ -182,22 +191,22 @@ def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def sheet(request: Request, uuid: UUID) -> HttpResponse:
+def show_stairwell_sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's stairwell poster with its map, for printing from the browser."""
     now = timezone.now()
-    place, known = _find_building(uuid, now)
+    place, known = _get_building_and_map(uuid, now)
     if known is None:
-        told_of = _describe_unmeasured(place, now)
+        told_of = _build_unmeasured_context(place, now)
         return render_printout(request, "nearby/sheet_unmeasured.html", told_of, discloses=NOBODY)
     number = known.number[place.path]
-    answer = circle.answer(known, OLD)
-    found = [one for one in circle.nearest(answer, number) if one.need.counts]
+    answer = circle.compute_walking_times(known, OLD)
+    found = [one for one in circle.list_nearest_facilities(answer, number) if one.need.counts]
     context = {
         "place": place,
         "address": format_full_address(place),
         "rows": found,
-        "coming": coming.who_comes(place.path, known.day)[:5],
-        "map": _drawn(answer, number, found),
+        "coming": coming.list_home_services(place.path, known.day)[:5],
+        "map": _draw_ten_minute_map(answer, number, found),
         "credit": known.credit,
         "day": known.day,
     }
@@ -205,12 +214,14 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def sheet_pdf(request: Request, uuid: UUID) -> HttpResponse:
+def download_stairwell_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a building's stairwell poster as a PDF, in the largest print that fits."""
     now = timezone.now()
-    place, known = _find_building(uuid, now)
-    services = list(coming.who_comes(place.path, to_local_date(now)))
+    place, known = _get_building_and_map(uuid, now)
+    services = list(coming.list_home_services(place.path, to_local_date(now)))
     if known is None:
-        return paper.print_offers(request, place, list_offers(place.path, now), services, today=to_local_date(now))
-    found = circle.nearest(circle.answer(known, OLD), known.number[place.path])
-    return paper.stairwell(request, place, found, services, today=known.day)
+        return paper.render_facility_poster(
+            request, place, list_community_facilities(place.path, now), services, today=to_local_date(now)
+        )
+    found = circle.list_nearest_facilities(circle.compute_walking_times(known, OLD), known.number[place.path])
+    return paper.render_stairwell_poster(request, place, found, services, today=known.day)

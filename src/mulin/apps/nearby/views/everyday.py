@@ -12,10 +12,10 @@ from mulin.core.places.queries import list_cached_communities
 
 
 @declare_page_access(everybody=True)
-def everyday(request: Request) -> HttpResponse:
+def show_errands_or_canteens(request: Request) -> HttpResponse:
     """Show errands with their papers, or canteens with their hours, the resident's own community first."""
     now, code = timezone.now(), request.GET.get("community")
     home = next((one.path for one in list_cached_communities() if one.code == code), request.viewer.home)
     if request.GET.get("need") == queries.CANTEEN:
-        return render(request, "nearby/canteens.html", {"canteens": queries.canteens(home, now)})
-    return render(request, "nearby/papers.html", {"errands": queries.papers(home, now)})
+        return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home, now)})
+    return render(request, "nearby/papers.html", {"errands": queries.list_errand_papers(home, now)})

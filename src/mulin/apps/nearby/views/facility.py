@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions import reports
 from mulin.apps.nearby.forms.where import ReportForm
 from mulin.apps.nearby.models import Report
-from mulin.apps.nearby.queries.circle import holiday, open_now
+from mulin.apps.nearby.queries.circle import is_facility_open, is_public_holiday
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Need
@@ -26,14 +26,14 @@ from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
 @declare_page_access(everybody=True, post=True)
-def facility(request: Request, uuid: UUID) -> HttpResponse:
+def show_public_facility(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's public details, and accept a report that they are wrong."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Facility.objects.all(), viewer, "read", uuid=uuid)
     form = ReportForm(request.POST or None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            reports.report(facility=row, by=viewer, now=now, **form.cleaned_data)
+            reports.report_facility_error(facility=row, by=viewer, now=now, **form.cleaned_data)
             messages.success(request, _("谢谢您，社区会去看看。看过以后，这里会改过来。"))
             return redirect("nearby:facility", uuid)
     local = timezone.localtime(now)
@@ -43,7 +43,7 @@ def facility(request: Request, uuid: UUID) -> HttpResponse:
         "need": Need.objects.filter(build_in_force_filter(to_local_date(now)), code=row.need).first(),
         "where": get_community_title(row.place_path),
         "hours": describe_opening_hours(parse_opening_hours(row.hours)),
-        "open": open_now(row, local, holiday=holiday(local)),
+        "open": is_facility_open(row, local, holiday=is_public_holiday(local)),
         "errands": row.errands.all(),
         "pictures": row.pictures.select_related("file"),
         "waiting": waiting,

@@ -8,8 +8,8 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 from PIL import Image
 
-from mulin.apps.press.actions.face import acting
-from mulin.apps.press.actions.identity import VERB
+from mulin.apps.press.actions.face import branding_transaction
+from mulin.apps.press.actions.identity import PUBLISH_PERMISSION
 from mulin.apps.press.queries.identity import HOME_PHOTO, find_home_photo
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -18,26 +18,26 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 
-LARGEST = (1280, 1280)  # every visitor loads it, most of them on a phone
+MAX_PHOTO_SIZE = (1280, 1280)  # every visitor loads it, most of them on a phone
 
 
-def _shrink(data: bytes) -> bytes:
+def _shrink_photo(data: bytes) -> bytes:
     cleaned, content_type, _width, _height = attachments.sanitize_upload(data)
     require(content_type == "image/jpeg", _("这里只放照片。"))
     out = io.BytesIO()
     with Image.open(io.BytesIO(cleaned)) as image:
-        image.thumbnail(LARGEST, Image.Resampling.LANCZOS)
+        image.thumbnail(MAX_PHOTO_SIZE, Image.Resampling.LANCZOS)
         image.save(out, "JPEG", quality=95)
     return out.getvalue()
 
 
 def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: datetime) -> Attachment:
     """Publish a new home page photo and delete the file of the previous one."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, PUBLISH_PERMISSION, place.path)
     caption = " ".join(caption.split())[:200]
     require(caption, _("请写一句照片上是什么。"))
-    photo = _shrink(data)
-    with acting(place.path, by=by, now=now) as acts:
+    photo = _shrink_photo(data)
+    with branding_transaction(place.path, by=by, now=now) as acts:
         if earlier := find_home_photo(place.path):
             attachments.delete_attachment(earlier, by=by, now=now)
         kept = attachments.create_attachment(
@@ -49,9 +49,9 @@ def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: 
 
 def remove_home_photo(*, place: Place, by: Viewer, now: datetime) -> None:
     """Delete the home page photo, if there is one, so that the page shows the drawing again."""
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, PUBLISH_PERMISSION, place.path)
     if find_home_photo(place.path) is None:
         return
-    with acting(place.path, by=by, now=now):
+    with branding_transaction(place.path, by=by, now=now):
         if photo := find_home_photo(place.path):  # read again under the lock
             attachments.delete_attachment(photo, by=by, now=now)

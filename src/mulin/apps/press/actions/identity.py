@@ -7,7 +7,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions.face import acting
+from mulin.apps.press.actions.face import branding_transaction
 from mulin.apps.press.models import Identity
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -15,15 +15,15 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import identity
 
-VERB = "press.publish"
+PUBLISH_PERMISSION = "press.publish"
 
 
-def facts(row: Identity) -> dict[str, Any]:
+def build_logo_payload(row: Identity) -> dict[str, Any]:
     """Return a logo's name, colour, motif and version as a register entry records them."""
     return {name: getattr(row, name) for name in ("name", "name_en", "hue", "motif", "version")}
 
 
-def choose(
+def choose_logo(
     *,
     place: Place,
     name: str,
@@ -39,12 +39,12 @@ def choose(
     `based_on` is the version the form showed, 0 if there was no logo yet. None skips the conflict check,
     where nobody else can have chosen.
     """
-    require_permission_at(by, VERB, place.path)
+    require_permission_at(by, PUBLISH_PERMISSION, place.path)
     try:
         face = identity.Face(" ".join(name.split()), " ".join(name_en.split()), hue % 360, motif)
     except identity.BadFace as bad:
         raise Refusal(f"{bad}。") from bad
-    with acting(place.path, by=by, now=now) as acts:
+    with branding_transaction(place.path, by=by, now=now) as acts:
         row = Identity.objects.filter(place=place).first() or Identity(place=place, place_path=place.path, version=0)
         if based_on is not None and based_on != row.version:
             raise Changed(_("刚才有同事换了标识，请看过再启用。"))
@@ -60,5 +60,5 @@ def choose(
         row.name, row.name_en, row.hue, row.motif = face.name, face.name_en, face.hue, face.motif
         row.version, row.chosen_by, row.chosen_at = row.version + 1, by.ref, now
         row.save()
-        acts.add_entry("face_chosen", **facts(row))
+        acts.add_entry("face_chosen", **build_logo_payload(row))
     return row

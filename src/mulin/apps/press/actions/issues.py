@@ -24,7 +24,7 @@ from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Issue, Page, Slot
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import composing, permits
-from mulin.apps.press.rules.composing import PAGES, Copy, Edit
+from mulin.apps.press.rules.composing import PAGES, ComposedPiece, PieceEdit
 from mulin.core import gate, jobs, news
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
@@ -40,14 +40,14 @@ from mulin.engines.typeset.newspaper import Dropped, Layout, page_pictures, spre
 from mulin.engines.typeset.newspaper import printed as sheet_of
 
 PUBLISH, JOB = "press.publish", "press.layout"
-FIRST = timedelta(days=92)  # what the first issue looks back on
+FIRST_ISSUE_PERIOD = timedelta(days=92)  # what the first issue looks back on
 NAME, MOTTO = "睦邻之声", "大家的事，大家说，大家办，大家评"  # of the first issue, until an editor says otherwise
-A_PAGE = 10  # pieces tried for each page; the lightest beyond that are not
+PIECES_PER_PAGE = 10  # pieces tried for each page; the lightest beyond that are not
 PPI, QUALITY = 110, 82
 
 
 @dataclass(frozen=True, kw_only=True)
-class Shape:
+class IssueSettings:
     """The name, date, motto and format of a newspaper issue.
 
     With `pages` 0 the issue gets as many pages as its content needs. Another `seed` tries another layout.
@@ -61,8 +61,8 @@ class Shape:
     leaflet: bool = False
 
 
-def begin(
-    *, place: Place, shape: Shape, by: Viewer, now: datetime, key: str = "", since: datetime | None = None
+def create_issue(
+    *, place: Place, shape: IssueSettings, by: Viewer, now: datetime, key: str = "", since: datetime | None = None
 ) -> Issue:
     """Create a place's next newspaper issue, offering the news since the last layout (or `since`)."""
     require_permission_at(by, PUBLISH, place.path)
@@ -82,19 +82,19 @@ def begin(
             place=place,
             place_path=place.path,
             number=(last["number"] or 0) + 1,
-            since=since or last["at"] or now - FIRST,
+            since=since or last["at"] or now - FIRST_ISSUE_PERIOD,
             begun_by=by.ref,
             begun_at=now,
             **asdict(shape),
         )
         idempotency.store_form_token_result(key, str(issue.uuid))
-    offered = queries.offered(issue, now)  # takes a while, and nobody waits for it
+    offered = queries.list_offered_pieces(issue, now)  # takes a while, and nobody waits for it
     with transaction.atomic():
-        sort_out(issue, offered)
+        sync_issue_slots(issue, offered)
     return issue
 
 
-def sort_out(issue: Issue, pieces: list[news.Story]) -> None:
+def sync_issue_slots(issue: Issue, pieces: list[news.Story]) -> None:
     """Create or update a slot for each piece offered to an issue, keeping the editors' decisions."""
     known = {slot.key: slot for slot in issue.slots.all()}
     fresh = []
@@ -119,7 +119,7 @@ def sort_out(issue: Issue, pieces: list[news.Story]) -> None:
     Slot.objects.filter(pk__in=[slot.pk for slot in known.values() if not slot.gone]).update(gone=True, stands=None)
 
 
-def _take(uuid: UUID, by: Viewer) -> Issue:
+def _lock_unprinted_issue(uuid: UUID, by: Viewer) -> Issue:
     """Lock an issue for editing, refusing if it is already printed."""
     issue = lock_row_or_404(Issue, "place", uuid=uuid)
     gate.require_permission(by, PUBLISH, issue)
@@ -127,31 +127,33 @@ def _take(uuid: UUID, by: Viewer) -> Issue:
     return issue
 
 
-def lay_out_again(issue: Issue, *, by: Viewer, now: datetime, site: str = "") -> None:
+def request_new_layout(issue: Issue, *, by: Viewer, now: datetime, site: str = "") -> None:
     """Increment an issue's version and queue the job that lays out its pages again."""
     issue.version += 1
     issue.state = Issue.State.LAYOUT
     issue.site = site or issue.site
     issue.save(update_fields=["version", "state", "site"])
-    _ask(issue, by, now)
+    _enqueue_layout_job(issue, by, now)
 
 
-def _ask(issue: Issue, by: Viewer, now: datetime) -> Job:
+def _enqueue_layout_job(issue: Issue, by: Viewer, now: datetime) -> Job:
     facts = {"issue": str(issue.uuid), "version": issue.version}
     return jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{issue.uuid}:{issue.version}", facts=facts)
 
 
-def change(*, uuid: UUID, slot: UUID, edit: Edit, version: int, by: Viewer, now: datetime, site: str = "") -> Slot:
+def update_issue_slot(
+    *, uuid: UUID, slot: UUID, edit: PieceEdit, version: int, by: Viewer, now: datetime, site: str = ""
+) -> Slot:
     """Save an editor's decision on a newspaper piece: rewrite, weight, fixed page, required or left out."""
     with transaction.atomic():
-        issue = _take(uuid, by)
+        issue = _lock_unprinted_issue(uuid, by)
         row = lock_row(Slot, uuid=slot)
         if row is None or row.issue_id != issue.pk:
             raise Http404
         if row.version != version:
             raise Changed(_("您打开以后，有人改过这篇稿子。您写的还在，请对照新的内容再保存一次。"))
         require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("这一期没有这一版。"))
-        require(edit.weight is None or 1 <= edit.weight <= composing.LEAD, _("分量是 1 到 10。"))
+        require(edit.weight is None or 1 <= edit.weight <= composing.LEAD_WEIGHT, _("分量是 1 到 10。"))
         require(len(edit.title) <= composing.TITLE, _("改写的标题最多 %(n)s 个字。") % {"n": composing.TITLE})
         require(len(edit.deck) <= composing.DECK, _("改写的副题最多 %(n)s 个字。") % {"n": composing.DECK})
         if edit.text != row.text:
@@ -161,44 +163,44 @@ def change(*, uuid: UUID, slot: UUID, edit: Edit, version: int, by: Viewer, now:
             setattr(row, name, value)
         row.version += 1
         row.save()
-        lay_out_again(issue, site=site, by=by, now=now)
+        request_new_layout(issue, site=site, by=by, now=now)
     return row
 
 
-def reshape(*, uuid: UUID, shape: Shape, by: Viewer, now: datetime, site: str = "") -> Issue:
+def update_issue_settings(*, uuid: UUID, shape: IssueSettings, by: Viewer, now: datetime, site: str = "") -> Issue:
     """Save an issue's settings and queue a new layout, which also picks up the latest news."""
     require(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
     with transaction.atomic():
-        issue = _take(uuid, by)
+        issue = _lock_unprinted_issue(uuid, by)
         for name, value in asdict(shape).items():
             setattr(issue, name, value)
         issue.save(update_fields=list(asdict(shape)))
         issue.slots.filter(page__gt=issue.most_pages).update(page=None)
-        lay_out_again(issue, site=site, by=by, now=now)
+        request_new_layout(issue, site=site, by=by, now=now)
     return issue
 
 
 @dataclass(frozen=True)
-class Laid:
+class LayoutResult:
     """The pieces of an issue, their page layout, and the reason for each refused piece."""
 
-    pieces: list[Copy]
+    pieces: list[ComposedPiece]
     layout: Layout
     refused: dict[str, str]
 
 
-def _stories(issue: Issue, pieces: list[Copy], now: datetime) -> Laid:
+def _fit_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
-    photos, refused, stories = queries.photos(pieces), {}, []
+    photos, refused, stories = queries.read_photo_files(pieces), {}, []
     pins = {key: page for key, page in issue.slots.values_list("key", "page") if page}
     ranked = sorted(pieces, key=lambda piece: (piece.key not in pins, not piece.must, -piece.weight))
-    chosen = {piece.key for piece in ranked[: A_PAGE * issue.most_pages]}
+    chosen = {piece.key for piece in ranked[: PIECES_PER_PAGE * issue.most_pages]}
     for piece in pieces:
         if piece.key not in chosen:
             refused[piece.key] = "稿子太多，比它重的已经排满了。可以加重分量、指定版面或设为必登。"
             continue
         try:
-            stories.append(composing.as_story(piece, photos, issue.site))
+            stories.append(composing.build_typesetter_story(piece, photos, issue.site))
         except BadSheet as wrong:
             refused[piece.key] = str(wrong)
     require(stories, _("还没有稿子可以排。"))
@@ -209,25 +211,25 @@ def _stories(issue: Issue, pieces: list[Copy], now: datetime) -> Laid:
         pins={key: page for key, page in pins.items() if key in standing},
         seed=issue.seed,
         node_budget=issue.node_budget,
-        fillers=queries.fillers(issue, now),
+        fillers=queries.list_column_fillers(issue, now),
     )
-    return Laid(pieces, layout, refused)
+    return LayoutResult(pieces, layout, refused)
 
 
-def _license(issue: Issue, now: datetime) -> list[str]:
+def _apply_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
     """Set an issue's permit, licence line and permitted name, and return remarks for the editor."""
-    typed, permit = issue.name, queries.permit_for(issue, now)
+    typed, permit = issue.name, queries.find_permit_for_issue(issue, now)
     issue.permit = permit
     issue.licence = permit.licence if permit else f"宣传资料　{issue.place.name[:40]}情况介绍　免费取阅"
     if permit:
         issue.name = permit.name
-    elif permits.reserved(typed):
+    elif permits.is_reserved_newspaper_name(typed):
         issue.name = f"{issue.place.name[:10]}情况"
     remark = _("“%(typed)s”不是批准的名称，这一期印成“%(name)s”。") % {"typed": typed, "name": issue.name}
     return [remark] if issue.name != typed else []
 
 
-def _unnamed_photos(pieces: list[Copy]) -> list[str]:
+def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
     """Return a remark naming the pieces whose photo no editor has checked for recognisable people."""
     files = [piece.photo.file for piece in pieces if piece.photo]
     seen = {str(name) for name in Photo.objects.filter(file__uuid__in=files).values_list("file__uuid", flat=True)}
@@ -236,7 +238,7 @@ def _unnamed_photos(pieces: list[Copy]) -> list[str]:
     return [remark % {"titles": "".join(titles)}] if titles else []
 
 
-def lay_out(*, uuid: UUID, version: int, now: datetime) -> bool:
+def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     """Lay out an issue's pages and store the proof; return False if it has changed or been printed.
 
     A later change has its own layout job. The computation runs outside any transaction, so it blocks nobody.
@@ -244,48 +246,50 @@ def lay_out(*, uuid: UUID, version: int, now: datetime) -> bool:
     issue = Issue.objects.select_related("place").get(uuid=uuid)
     if issue.version != version or issue.printed_at:
         return False
-    pieces = queries.offered(issue, now)
+    pieces = queries.list_offered_pieces(issue, now)
     with transaction.atomic():
-        sort_out(issue, pieces)
+        sync_issue_slots(issue, pieces)
     slots = list(issue.slots.all())
-    pieces, again = composing.told_once(pieces, {slot.key: slot.edit for slot in slots})
-    laid = _stories(issue, queries.composed(issue, slots, pieces), now)
+    pieces, again = composing.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
+    laid = _fit_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
     laid.refused.update({key: f"同一件事已经写在《{title}》里。两篇都要，请设为必登。" for key, title in again.items()})
-    renamed = _license(issue, now)
-    paper = queries.paper(issue, now)
+    renamed = _apply_permit_to_issue(issue, now)
+    paper = queries.build_masthead(issue, now)
     made = sheet_of(paper, laid.layout)
-    pictures = [smaller(png) for png in page_pictures(paper, laid.layout, ppi=PPI)]
-    pages = first_pages(laid.layout)
+    pictures = [compress_page_image(png) for png in page_pictures(paper, laid.layout, ppi=PPI)]
+    pages = map_pieces_to_start_pages(laid.layout)
     missing = [_("这些字没有字体，印成编号：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []
     with transaction.atomic():
         # The layout was computed without a lock, so check again that the issue has not changed meanwhile.
         current = lock_row(Issue, uuid=uuid)
         if current is None or current.version != version or current.printed_at:
             return False
-        standing = queries.standing(laid.pieces, pages)
+        standing = queries.assign_pieces_to_pages(laid.pieces, pages)
         current.name, current.permit, current.licence = issue.name, issue.permit, issue.licence
-        current.content = composing.dump(standing)
-        current.remarks = canon.dumps([*renamed, *missing, *_unnamed_photos(standing), *laid.layout.remarks])
+        current.content = composing.dump_pieces(standing)
+        current.remarks = canon.dumps(
+            [*renamed, *missing, *_warn_about_unchecked_photos(standing), *laid.layout.remarks]
+        )
         current.white = round(laid.layout.white_percent * 10)
         current.sheet, current.laid, current.laid_at, current.state = made.pdf, version, now, Issue.State.PROOF
         current.save()
-        _say_where(current, pages, [*laid.layout.dropped, *(Dropped(*one) for one in laid.refused.items())])
-        keep_pictures(current, pictures)
+        _record_slot_placement(current, pages, [*laid.layout.dropped, *(Dropped(*one) for one in laid.refused.items())])
+        replace_page_images(current, pictures)
     return True
 
 
-def first_pages(layout: Layout) -> dict[str, int]:
+def map_pieces_to_start_pages(layout: Layout) -> dict[str, int]:
     """Return the page on which each piece begins, in reading order."""
     return {frame.story.key: number for number, page in enumerate(layout.pages, 1) for frame in page if not frame.part}
 
 
-def keep_pictures(issue: Issue, pictures: list[bytes]) -> None:
+def replace_page_images(issue: Issue, pictures: list[bytes]) -> None:
     """Replace the stored preview images of an issue's pages."""
     issue.pictures.all().delete()
     Page.objects.bulk_create(Page(issue=issue, number=number, picture=one) for number, one in enumerate(pictures, 1))
 
 
-def _say_where(issue: Issue, pages: dict[str, int], dropped: list[Dropped]) -> None:
+def _record_slot_placement(issue: Issue, pages: dict[str, int], dropped: list[Dropped]) -> None:
     """Store on each slot the page its piece is on, or the reason it was left out."""
     reasons = {one.key: one.reason for one in dropped}
     slots = list(issue.slots.all())
@@ -294,7 +298,7 @@ def _say_where(issue: Issue, pages: dict[str, int], dropped: list[Dropped]) -> N
     Slot.objects.bulk_update(slots, ["stands", "why"])
 
 
-def smaller(png: bytes) -> bytes:
+def compress_page_image(png: bytes) -> bytes:
     """Convert a page's PNG to a JPEG for display on screen."""
     with Image.open(io.BytesIO(png)) as image:
         out = io.BytesIO()
@@ -302,14 +306,14 @@ def smaller(png: bytes) -> bytes:
     return out.getvalue()
 
 
-def _run(work: JobRun) -> None:
+def _run_layout_job(work: JobRun) -> None:
     with work.held():
-        lay_out(uuid=UUID(work.facts["issue"]), version=work.facts["version"], now=work.now())
+        lay_out_issue(uuid=UUID(work.facts["issue"]), version=work.facts["version"], now=work.now())
 
 
-def _onward(job: Job) -> tuple[str, Text]:
+def _link_to_issue_proof(job: Job) -> tuple[str, Text]:
     return reverse("press:issue_desk", args=[job.asked["issue"]]), gettext_lazy("看排好的报纸")
 
 
-def register() -> None:
-    jobs.register(JOB, _run, title=gettext_lazy("排报纸"), leads_to=_onward)
+def register_layout_job() -> None:
+    jobs.register(JOB, _run_layout_job, title=gettext_lazy("排报纸"), leads_to=_link_to_issue_proof)

@@ -14,8 +14,8 @@ from mulin.apps.press.actions.writing import PUBLISH, WRITE
 from mulin.apps.press.models import Method
 from mulin.apps.press.rules import method_file
 from mulin.apps.press.rules import methods as rules
-from mulin.apps.press.rules.method_file import Sent
-from mulin.apps.press.rules.methods import DRAFT, SHOWN, Card
+from mulin.apps.press.rules.method_file import ExportedMethod
+from mulin.apps.press.rules.methods import DRAFT, SHOWN, MethodCard
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -29,9 +29,9 @@ from mulin.core.refusals import Changed, require
 THREAD = "method"
 
 
-def _begin(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
+def _open_method_thread(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
     """Open a new method's thread, save the method and write its first register entry."""
-    method.place_path, method.state = method.place.path, rules.step("", verb)
+    method.place_path, method.state = method.place.path, rules.compute_next_method_state("", verb)
     method.thread = writer.open_thread(
         kind=THREAD,
         place_code=method.place.code,
@@ -46,36 +46,38 @@ def _begin(writer: RegisterWriter, method: Method, verb: str, payload: dict[str,
     return method
 
 
-def _move(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> None:
+def _apply_method_transition(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> None:
     """Write a register entry for a method and update the state of the method and its thread."""
-    method.state = rules.step(method.state, verb)
+    method.state = rules.compute_next_method_state(method.state, verb)
     writer.add_entry(method.thread, verb, payload)
     method.save()
     writer.update_thread(method.thread, state=method.state, title=method.card.title, public=method.state == SHOWN)
 
 
-def _said(method: Method) -> dict[str, Any]:
+def _build_revision_payload(method: Method) -> dict[str, Any]:
     return {"content": method.digest, "revision": method.revision}
 
 
-def _by_number(number: str) -> Method:
+def _get_method_by_number(number: str) -> Method:
     return Method.objects.select_related("thread", "place").get(thread__number=number)
 
 
-def write(*, card: Card, place: Place, by: Viewer, now: datetime, key: str = "") -> Method:
+def create_method(*, card: MethodCard, place: Place, by: Viewer, now: datetime, key: str = "") -> Method:
     """Create a working method as a draft that the public cannot see yet."""
     require_permission_at(by, WRITE, place.path)
-    rules.check(card)
+    rules.require_valid_card(card)
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
-            return _by_number(earlier)
-        method = _begin(writer, Method(place=place, content=canon.dumps(card.plain())), "method_written", {})
+            return _get_method_by_number(earlier)
+        method = _open_method_thread(
+            writer, Method(place=place, content=canon.dumps(card.plain())), "method_written", {}
+        )
         idempotency.store_form_token_result(key, method.thread.number)
     return method
 
 
-def copy(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
+def copy_method(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
     """Copy a working method to a place for adaptation; a second call returns the first copy."""
     require_permission_at(by, WRITE, place.path)
     original = gate.get_visible_or_404(
@@ -90,10 +92,10 @@ def copy(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
             return earlier
         taken = canon.dumps(replace(original.card, why="").plain())
         method = Method(place=place, came_from=original, content=taken, copied=original.content)
-        return _begin(writer, method, "method_copied", {"from": number})
+        return _open_method_thread(writer, method, "method_copied", {"from": number})
 
 
-def take(number: str, by: Viewer, verb: str) -> Method:
+def lock_method(number: str, by: Viewer, verb: str) -> Method:
     """Lock and return a working method, raising 404 unless the viewer has the permission."""
     uuid = Method.objects.filter(thread__number=number).values_list("uuid", flat=True).first()
     method = lock_row(Method, "thread", "place", uuid=uuid) if uuid else None
@@ -103,7 +105,7 @@ def take(number: str, by: Viewer, verb: str) -> Method:
     return method
 
 
-def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime) -> Method:
+def update_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, now: datetime) -> Method:
     """Save a working method's card; if it is public, record the new revision in the register.
 
     Raises
@@ -111,9 +113,9 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
     Changed
         Somebody else wrote in it after the form was opened; `based_on` is the revision she saw.
     """
-    rules.check(card)
+    rules.require_valid_card(card)
     with write_to_register(by=by, now=now) as writer:
-        method = take(number, by, WRITE)
+        method = lock_method(number, by, WRITE)
         require(not method.home, _("这是别处的工作法，不能改。可以学过来，再改成适合这里的。"))
         content = canon.dumps(card.plain())
         if content == method.content:
@@ -123,38 +125,38 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
         method.content, method.revision = content, method.revision + 1
         if method.state == SHOWN:
             gate.require_permission(by, PUBLISH, method)
-            _move(writer, method, "method_shown", _said(method))
+            _apply_method_transition(writer, method, "method_shown", _build_revision_payload(method))
         else:
             method.save()
             writer.update_thread(method.thread, title=card.title)
     return method
 
 
-def show(*, number: str, by: Viewer, now: datetime) -> Method:
+def publish_method(*, number: str, by: Viewer, now: datetime) -> Method:
     """Make a working method public for anybody to read and copy; a second call does nothing."""
     with write_to_register(by=by, now=now) as writer:
-        method = take(number, by, PUBLISH)
+        method = lock_method(number, by, PUBLISH)
         if method.state != SHOWN:
-            _move(writer, method, "method_shown", _said(method))
+            _apply_method_transition(writer, method, "method_shown", _build_revision_payload(method))
     return method
 
 
-def withdraw(*, number: str, by: Viewer, now: datetime) -> Method:
+def withdraw_method(*, number: str, by: Viewer, now: datetime) -> Method:
     """Withdraw a published working method; its copies remain and still name their source."""
     with write_to_register(by=by, now=now) as writer:
-        method = take(number, by, PUBLISH)
+        method = lock_method(number, by, PUBLISH)
         require(method.state != DRAFT, _("还没有给大家看，不用收回。"))
         if method.state == SHOWN:
-            _move(writer, method, "method_withdrawn", {})
+            _apply_method_transition(writer, method, "method_withdrawn", {})
     return method
 
 
-def bring(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
+def import_method_file(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
     """Import a working method and its ancestors from another installation's file, all or nothing."""
     require_permission_at(by, PUBLISH, place.path)
-    sent = method_file.opened(data)
+    sent = method_file.parse_method_file(data)
     with write_to_register(by=by, now=now) as writer:
-        known = {str(row.uuid): row for row in _here(sent)}
+        known = {str(row.uuid): row for row in _lock_existing_methods(sent)}
         first = known.get(sent[0].uuid)
         require(
             first is None or (first.home and first.revision < sent[0].revision),
@@ -163,17 +165,19 @@ def bring(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
         above = None
         # Oldest ancestor first, so that each card can point to the one it was copied from.
         for one in reversed(sent):
-            above = _keep(writer, one, known.get(one.uuid), above, place)
+            above = _store_imported_method(writer, one, known.get(one.uuid), above, place)
     assert above is not None  # noqa: S101  a file holds at least one card
     return above
 
 
-def _here(sent: list[Sent]) -> list[Method]:
+def _lock_existing_methods(sent: list[ExportedMethod]) -> list[Method]:
     rows = Method.objects.select_for_update(of=("self",)).filter(uuid__in=[one.uuid for one in sent])
     return list(rows.select_related("thread", "place").order_by("pk"))
 
 
-def _keep(writer: RegisterWriter, sent: Sent, known: Method | None, above: Method | None, place: Place) -> Method:
+def _store_imported_method(
+    writer: RegisterWriter, sent: ExportedMethod, known: Method | None, above: Method | None, place: Place
+) -> Method:
     """Store one imported method if it is new or a later revision; never overwrite a local method."""
     if known is not None and (not known.home or known.revision >= sent.revision):
         return known
@@ -182,6 +186,8 @@ def _keep(writer: RegisterWriter, sent: Sent, known: Method | None, above: Metho
     method.copied = canon.dumps(sent.copied.plain()) if sent.copied else ""
     method.brought = canon.dumps([asdict(figure) for figure in sent.figures])
     if known is None:
-        return _begin(writer, method, "method_brought", _said(method) | {"home": sent.home})
-    _move(writer, method, "method_brought", _said(method) | {"home": sent.home})
+        return _open_method_thread(
+            writer, method, "method_brought", _build_revision_payload(method) | {"home": sent.home}
+        )
+    _apply_method_transition(writer, method, "method_brought", _build_revision_payload(method) | {"home": sent.home})
     return method

@@ -13,7 +13,7 @@ from uuid import UUID
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions.issues import PUBLISH, lay_out_again
+from mulin.apps.press.actions.issues import PUBLISH, request_new_layout
 from mulin.apps.press.models import Issue, Permit
 from mulin.apps.press.rules import permits as rules
 from mulin.core import gate
@@ -23,18 +23,21 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 
-def _reset_drafts(permit: Permit, by: Viewer, now: datetime) -> None:
+def _redo_draft_layouts(permit: Permit, by: Viewer, now: datetime) -> None:
     for issue in Issue.objects.select_for_update().filter(place=permit.place, printed_at=None):
-        lay_out_again(issue, by=by, now=now)
+        request_new_layout(issue, by=by, now=now)
 
 
-def enter(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
+def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
     """Validate and store an unsaved printing permit."""
     gate.require_permission(by, PUBLISH, permit)
     require(permit.ends_on >= max(permit.starts_on, to_local_date(now)), _("到期的日子不对，请再看一看。"))
     if permit.internal:
-        require(not rules.reserved(permit.name), _("内部资料不能叫“××报”“××刊”“××杂志”。请照准印证上的名称填。"))
-        require(rules.within_a_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
+        require(
+            not rules.is_reserved_newspaper_name(permit.name),
+            _("内部资料不能叫“××报”“××刊”“××杂志”。请照准印证上的名称填。"),
+        )
+        require(rules.is_within_one_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
         require(permit.readers and permit.copies, _("内部资料要写明发送对象和印数。"))
     else:
         permit.number = unicodedata.normalize("NFKC", permit.number).upper().replace("—", "-")
@@ -45,18 +48,18 @@ def enter(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
             permit.set_by, permit.set_at = by.ref, now
             permit.save()
             # The permit is printed on the pages, so unprinted issues need a new layout.
-            _reset_drafts(permit, by, now)
+            _redo_draft_layouts(permit, by, now)
 
 
-def retire(*, uuid: UUID, by: Viewer, now: datetime) -> None:
+def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Stop using a permit that was mistyped, handed back or will not be renewed."""
     with transaction.atomic():
         permit = gate.get_visible_or_404(Permit.objects.all(), by, "desk", uuid=uuid)
         if Permit.objects.filter(pk=permit.pk, retired_at=None).update(retired_at=now):
-            _reset_drafts(permit, by, now)
+            _redo_draft_layouts(permit, by, now)
 
 
-def sample_sent(*, uuid: UUID, by: Viewer, now: datetime) -> None:
+def record_sample_copy_sent(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Record that a sample copy of an issue went to the authority today."""
     issue = gate.get_visible_or_404(Issue.objects.all(), by, "desk", uuid=uuid)
     require(issue.printed_at and issue.internal, _("这一期不用送样本。"))

@@ -13,9 +13,9 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.praising import take_down
-from mulin.apps.press.actions.taking_out import take_out
-from mulin.apps.press.actions.writing import PUBLISH, await_review, mask, take
+from mulin.apps.press.actions.praising import take_down_praise_articles
+from mulin.apps.press.actions.taking_out import redact_issues
+from mulin.apps.press.actions.writing import PUBLISH, lock_article, mark_article_unreviewed, redact_article
 from mulin.apps.press.models import Article, Issue, Photo, Praise, State
 from mulin.core import gate, news
 from mulin.core.events import ConsentWithdrawn
@@ -30,12 +30,12 @@ from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
-OPEN = (State.DRAFT, State.REVIEW, State.PUBLISHED)
-SAY = gettext_lazy("请写明照片上是什么、是谁拍的。")
+STATES_OPEN_TO_PHOTOS = (State.DRAFT, State.REVIEW, State.PUBLISHED)
+ALT_AND_CREDIT_REQUIRED = gettext_lazy("请写明照片上是什么、是谁拍的。")
 
 
 @dataclass(frozen=True)
-class Taken:
+class PhotoDetails:
     """A photo's alternative text, photographer, crop focus and the people shown on it."""
 
     alt: str
@@ -45,7 +45,7 @@ class Taken:
     focus: tuple[int, int] = (50, 40)
 
 
-def _agree(person: Person, photo: Photo, by: Viewer, now: datetime) -> None:
+def _record_photo_consent(person: Person, photo: Photo, by: Viewer, now: datetime) -> None:
     """Record a person's consent to a photo; for a child, require the guardian's consent on record."""
     number = photo.file.thread.number
     if may_be_under_14(person.birth_year, to_local_date(now), person.birth_date):
@@ -56,22 +56,24 @@ def _agree(person: Person, photo: Photo, by: Viewer, now: datetime) -> None:
         record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording[:300], by=by, now=now)
 
 
-def _need_named(people: str, shown: Sequence[Person]) -> None:
+def _require_people_named(people: str, shown: Sequence[Person]) -> None:
     if shown and people != Photo.People.AGREED:
         raise Refusal(_("照片上有认得出的人，要他们都同意才能用。"))
     require(shown or people == Photo.People.NOBODY, _("请写明认得出的是哪几位，他们以后才能收回同意。"))
 
 
-def _article(photo: Photo) -> UUID:
+def _get_article_uuid(photo: Photo) -> UUID:
     if photo.article is None:
         raise Http404
     return photo.article.uuid
 
 
-def name_people(*, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime) -> Photo:
+def record_people_on_photo(
+    *, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime
+) -> Photo:
     """Record who is on a photo that a newspaper piece took from its matter; earlier names are kept."""
     gate.require_permission(by, PUBLISH, issue)
-    _need_named(people, shown)
+    _require_people_named(people, shown)
     taken = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
     with transaction.atomic():
         file = Attachment.objects.select_for_update().filter(uuid__in=taken).exclude(role="article").first()
@@ -82,7 +84,7 @@ def name_people(*, issue: Issue, key: str, people: str, shown: Sequence[Person],
         known = list(photo.shown.order_by("pk"))
         fresh = [person for person in dict.fromkeys(shown) if person not in known]
         for person in fresh:
-            _agree(person, photo, by, now)
+            _record_photo_consent(person, photo, by, now)
         if fresh:
             photo.shown.add(*fresh)
             photo.people, photo.names = people, "、".join(person.name for person in (*known, *fresh))
@@ -90,18 +92,18 @@ def name_people(*, issue: Issue, key: str, people: str, shown: Sequence[Person],
     return photo
 
 
-def add(*, uuid: UUID, data: bytes, taken: Taken, by: Viewer, now: datetime) -> Photo:
+def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewer, now: datetime) -> Photo:
     """Attach a photo to an article; the photo becomes public when the article does."""
     alt, credit = " ".join(taken.alt.split()), " ".join(taken.credit.split())
     if not alt or not credit:
-        raise Refusal(str(SAY))
-    _need_named(taken.people, taken.shown)
+        raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
+    _require_people_named(taken.people, taken.shown)
     with write_to_register(by=by, now=now) as writer:
-        article = take(uuid, by)
+        article = lock_article(uuid, by)
         if article.state == State.PUBLISHED:
             gate.require_permission(by, PUBLISH, article)
-            await_review(article, [by.ref], now)
-        if article.state not in OPEN:
+            mark_article_unreviewed(article, [by.ref], now)
+        if article.state not in STATES_OPEN_TO_PHOTOS:
             raise Refusal(_("这篇文章现在是“%(state)s”，不能加照片。") % {"state": article.get_state_display()})
         file = attachments.create_attachment(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
         if file.content_type != "image/jpeg":
@@ -121,41 +123,43 @@ def add(*, uuid: UUID, data: bytes, taken: Taken, by: Viewer, now: datetime) -> 
             at=now,
         )
         for person in taken.shown:
-            _agree(person, photo, by, now)
+            _record_photo_consent(person, photo, by, now)
         photo.shown.set(taken.shown)
         writer.add_entry(article.thread, "article_photo", {"files": [file.sha256]})
     return photo
 
 
-def describe(*, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by: Viewer, now: datetime) -> None:
+def update_photo_details(
+    *, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by: Viewer, now: datetime
+) -> None:
     """Update a photo's alternative text, photographer and crop focus."""
     photo.alt, photo.credit = " ".join(alt.split())[:300], " ".join(credit.split())[:40]
     photo.focus_x, photo.focus_y = focus
     if not photo.alt or not photo.credit:
-        raise Refusal(str(SAY))
+        raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
     with write_to_register(by=by, now=now) as writer:
-        article = take(_article(photo), by)
+        article = lock_article(_get_article_uuid(photo), by)
         if article.state == State.PUBLISHED:
             gate.require_permission(by, PUBLISH, article)
         if (
             not Photo.objects.filter(pk=photo.pk, alt=photo.alt, credit=photo.credit).exists()
             and article.state != State.DRAFT
         ):
-            await_review(article, [by.ref], now)
+            mark_article_unreviewed(article, [by.ref], now)
         photo.save(update_fields=["alt", "credit", "focus_x", "focus_y"])
         writer.add_entry(article.thread, "article_photo", {"files": [photo.file.sha256]})
 
 
-def remove(*, photo: Photo, by: Viewer, now: datetime) -> None:
+def remove_article_photo(*, photo: Photo, by: Viewer, now: datetime) -> None:
     """Remove a photo and its file from an article, even a published one."""
     with write_to_register(by=by, now=now):
-        article = take(_article(photo), by)
+        article = lock_article(_get_article_uuid(photo), by)
         if article.state != State.DRAFT:
-            mask(uuid=article.uuid, photos=[photo.number], names=(), now=now)
+            redact_article(uuid=article.uuid, photos=[photo.number], names=(), now=now)
         attachments.delete_attachment(photo.file, by=by, now=now)
 
 
-def take_back(person: Person, photos: Sequence[Photo], *, by: Viewer, now: datetime) -> None:
+def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer, now: datetime) -> None:
     """Remove a person's photos, their captions and the name from those articles, in every edition."""
     if not photos:
         return
@@ -165,33 +169,35 @@ def take_back(person: Person, photos: Sequence[Photo], *, by: Viewer, now: datet
     same = same.exclude(pk__in=[photo.file_id for photo in photos])
     copies = list(same.exclude(role="article").select_related("thread"))
     files = [*copies, *(photo.file for photo in photos)]
-    take_out(files=[str(file.uuid) for file in files], names=[person.name], keys=keys, now=now)
+    redact_issues(files=[str(file.uuid) for file in files], names=[person.name], keys=keys, now=now)
     for copy in copies:
         attachments.delete_attachment(copy, by=by, now=now)
     for photo in photos:
         if photo.article:
-            mask(uuid=photo.article.uuid, photos=[photo.number], names=[person.name], now=now)
+            redact_article(uuid=photo.article.uuid, photos=[photo.number], names=[person.name], now=now)
         attachments.delete_attachment(photo.file, by=by, now=now)
 
 
-def unname(person: Person, *, now: datetime, subject: str = "") -> None:
+def remove_person_name(person: Person, *, now: datetime, subject: str = "") -> None:
     """Remove a person's name from the thanks and articles that rested on their consent."""
     agreed = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
     numbers = agreed & {subject} if subject else agreed
     if numbers:
-        take_out(names=[person.name], keys=[f"article:{one}" if one else news.THANKS for one in numbers], now=now)
+        redact_issues(names=[person.name], keys=[f"article:{one}" if one else news.THANKS for one in numbers], now=now)
     for article in Article.objects.filter(thread__number__in=numbers):
-        mask(uuid=article.uuid, photos=(), names=[person.name], now=now)
+        redact_article(uuid=article.uuid, photos=(), names=[person.name], now=now)
 
 
 def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
     """Remove the praise, names or photos that were published under a withdrawn consent."""
     if event.purpose == Purpose.NEWS:
         praise = Praise.objects.filter(person__uuid=event.person)
-        take_down(praise.filter(article__thread__number=event.subject) if event.subject else praise, now=event.at)
-        unname(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
+        take_down_praise_articles(
+            praise.filter(article__thread__number=event.subject) if event.subject else praise, now=event.at
+        )
+        remove_person_name(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
     elif event.purpose == Purpose.PHOTO:
         rows = Photo.objects.filter(shown__uuid=event.person).select_related("file__thread", "article")
         if event.subject:
             rows = rows.filter(file__thread__number=event.subject)
-        take_back(Person.objects.get(uuid=event.person), list(rows), by=SYSTEM, now=event.at)
+        remove_person_photos(Person.objects.get(uuid=event.person), list(rows), by=SYSTEM, now=event.at)

@@ -14,8 +14,14 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.press import search
-from mulin.apps.press.actions.taking_out import take_out
-from mulin.apps.press.actions.writing import Wording, begin, mask, move, take
+from mulin.apps.press.actions.taking_out import redact_issues
+from mulin.apps.press.actions.writing import (
+    ArticleContent,
+    apply_article_transition,
+    create_article,
+    lock_article,
+    redact_article,
+)
 from mulin.apps.press.models import Article, Kind, Praise, State
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -28,11 +34,11 @@ from mulin.core.records.models import Thread
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
-GONE = ("withdrawn", "mistake")  # states of a voice on which nobody works any more
-WHY = "本人不愿意再登了"  # stands in the register, which is Chinese
+CLOSED_VOICE_STATES = ("withdrawn", "mistake")  # states of a voice on which nobody works any more
+DECLINED_REASON = "本人不愿意再登了"  # stands in the register, which is Chinese
 
 
-def voice_of(number: str, by: Viewer) -> Thread:
+def get_readable_voice_thread(number: str, by: Viewer) -> Thread:
     """Return a voice's thread, raising 404 unless the viewer may read its text."""
     thread = gate.get_visible_or_404(Thread.objects.filter(kind__in=["voice", "matter"]), by, "read", number=number)
     if not by.can("voice.read", thread.place_path):
@@ -40,10 +46,12 @@ def voice_of(number: str, by: Viewer) -> Thread:
     return thread
 
 
-def propose(*, voice: str, person: Person, said: Wording, by: Viewer, now: datetime, key: str = "") -> Article:
+def create_praise_article(
+    *, voice: str, person: Person, said: ArticleContent, by: Viewer, now: datetime, key: str = ""
+) -> Article:
     """Create a draft article about a person who was praised in a voice."""
-    thread = voice_of(voice, by)
-    require(thread.state not in GONE, _("这条诉求已经收回了，不能再写成文章。"))
+    thread = get_readable_voice_thread(voice, by)
+    require(thread.state not in CLOSED_VOICE_STATES, _("这条诉求已经收回了，不能再写成文章。"))
     require(by.person != str(person.uuid), _("表扬的是您本人，请别的同事来写。"))
     place = Place.objects.get(path=get_community_path(thread.place_path))
     with write_to_register(by=by, now=now) as writer:
@@ -57,23 +65,23 @@ def propose(*, voice: str, person: Person, said: Wording, by: Viewer, now: datet
             facts = {"name": person.name, "number": before.article.thread.number}
             require(not before.declined, _("问过%(name)s了，本人不愿意登。") % facts)
             raise Refusal(_("这条表扬已经为%(name)s写过一篇：%(number)s。") % facts)
-        article = begin(said=replace(said, kind=Kind.PRAISE), place=place, by=by, now=now)
+        article = create_article(said=replace(said, kind=Kind.PRAISE), place=place, by=by, now=now)
         Praise.objects.create(article=article, person=person, voice=voice)
         idempotency.store_form_token_result(key, str(article.uuid))
     return article
 
 
-def _praise(uuid: UUID, by: Viewer) -> Praise:
-    found = Praise.objects.select_related("article__thread", "person").filter(article=take(uuid, by)).first()
+def _lock_article_praise(uuid: UUID, by: Viewer) -> Praise:
+    found = Praise.objects.select_related("article__thread", "person").filter(article=lock_article(uuid, by)).first()
     if found is None:
         raise Http404
     return found
 
 
-def agree(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None) -> None:
+def record_praise_consent(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None) -> None:
     """Record that the praised person knows the article and consents; `given_by` is a child's guardian."""
     with write_to_register(by=by, now=now):
-        praise = _praise(uuid, by)
+        praise = _lock_article_praise(uuid, by)
         require(praise.article.state == State.DRAFT, _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
         record_consent(
             person=praise.person,
@@ -87,16 +95,16 @@ def agree(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = No
         Praise.objects.filter(pk=praise.pk, agreed_at=None).update(agreed_at=now)
 
 
-def decline(*, uuid: UUID, by: Viewer, now: datetime) -> None:
+def decline_praise_article(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Record that the praised person refuses the article, before or after publication."""
     with write_to_register(by=by, now=now):
-        praise = _praise(uuid, by)
+        praise = _lock_article_praise(uuid, by)
         number = praise.article.thread.number
         # The handler of ConsentWithdrawn takes the article down.
         withdraw_consent(person=praise.person, purpose=Purpose.NEWS, subject=number, by=by, now=now)
 
 
-def take_down(rows: QuerySet[Praise], *, now: datetime) -> None:
+def take_down_praise_articles(rows: QuerySet[Praise], *, now: datetime) -> None:
     """Withdraw or drop praise articles and remove the person's name from them and the newspaper.
 
     Removing the name is not enough: the article would still be about that person.
@@ -104,18 +112,18 @@ def take_down(rows: QuerySet[Praise], *, now: datetime) -> None:
     for praise in rows.filter(declined=False).select_related("article", "person").order_by("pk"):
         with write_to_register(by=SYSTEM, now=now) as writer:
             uuid, names = praise.article.uuid, [praise.person.name]
-            mask(uuid=uuid, photos=(), names=names, now=now)
-            article = take(uuid, SYSTEM)
+            redact_article(uuid=uuid, photos=(), names=names, now=now)
+            article = lock_article(uuid, SYSTEM)
             # A scheduled article goes back to draft first and is dropped below.
             if article.state == State.SCHEDULED:
                 article.publish_at = None
-                move(writer, article, "article_returned", {}, "publish_at")
+                apply_article_transition(writer, article, "article_returned", {}, "publish_at")
             if article.state == State.PUBLISHED:
-                article.why = WHY
-                move(writer, article, "article_withdrawn", {"why": WHY}, "why")
-                search.refresh(article)
+                article.why = DECLINED_REASON
+                apply_article_transition(writer, article, "article_withdrawn", {"why": DECLINED_REASON}, "why")
+                search.reindex_article(article)
             elif article.state in {State.DRAFT, State.REVIEW}:
-                move(writer, article, "article_dropped", {})
+                apply_article_transition(writer, article, "article_dropped", {})
             if article.state == State.WITHDRAWN:
-                take_out(names=names, keys=[f"article:{article.thread.number}"], now=now)
+                redact_issues(names=names, keys=[f"article:{article.thread.number}"], now=now)
             Praise.objects.filter(pk=praise.pk).update(agreed_at=None, declined=True)

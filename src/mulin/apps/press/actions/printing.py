@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions.issues import PUBLISH, _take, lay_out_again
+from mulin.apps.press.actions.issues import PUBLISH, _lock_unprinted_issue, request_new_layout
 from mulin.apps.press.models.issues import Correction, Issue, Output
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions, permits
@@ -26,9 +26,9 @@ from mulin.engines.typeset.newspaper import Paper
 KIND = "newspaper"  # of the thread under which all issues of a place stand
 
 
-def large_print(issue: Issue, paper: Paper) -> bytes:
+def render_large_print_edition(issue: Issue, paper: Paper) -> bytes:
     """Render an issue's large-print PDF, with the same legal lines and look as the newspaper."""
-    text = editions.large(
+    text = editions.build_large_print_text(
         issue.name, issue.number, issue.day, issue.pieces, phone=paper.phone, publisher=paper.publisher
     )
     legal = [typeset.Paragraph(line) for line in f"{paper.licence}　{paper.imprint}".split("　") if line]
@@ -36,7 +36,7 @@ def large_print(issue: Issue, paper: Paper) -> bytes:
     return typeset.sheet("large_print", text, look=find_print_theme(issue.place_path)).pdf
 
 
-def keep_files(issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now: datetime) -> dict[str, str]:
+def store_issue_files(issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now: datetime) -> dict[str, str]:
     """Store the PDF editions of an issue and return their SHA-256 hashes by kind."""
     audience = Attachment.STAFF if issue.internal else Attachment.PUBLIC
     files = {}
@@ -48,9 +48,10 @@ def keep_files(issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now
     return files
 
 
-def _need_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
+def _require_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
     require(
-        issue.licence and issue.permit == queries.permit_for(issue, now), _("排版以后，许可的情况变了。请先重新排。")
+        issue.licence and issue.permit == queries.find_permit_for_issue(issue, now),
+        _("排版以后，许可的情况变了。请先重新排。"),
     )
     for slot in issue.slots.exclude(stands=None):
         named = {"title": slot.heading}
@@ -59,7 +60,7 @@ def _need_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
     for piece in issue.pieces if issue.internal else ():
         words = " ".join((piece.title, piece.deck, *piece.text))
         require(
-            not permits.OWN_NAME.search(words),
+            not permits.SELF_REFERENCE_PATTERN.search(words),
             _("内部资料不能自称“本报”“本刊”，请改《%(title)s》。") % {"title": piece.heading},
         )
 
@@ -68,21 +69,23 @@ def print_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue
     """Publish an issue exactly as proofread; `version` is that of the proof the editor saw."""
     seen = Issue.objects.select_related("place").get(uuid=uuid)
     gate.require_permission(by, PUBLISH, seen)
-    large = large_print(seen, queries.paper(seen, now))
+    large = render_large_print_edition(seen, queries.build_masthead(seen, now))
     with write_place_entries(seen.place_path, kind=KIND, title=f"{seen.name}", by=by, now=now, public=True) as acts:
-        issue = _take(uuid, by)
+        issue = _lock_unprinted_issue(uuid, by)
         if issue.version != version:
             raise Changed(_("您看过以后，有人改了这一期。请看一看新的版面，再印。"))
         require(issue.fresh and bytes(issue.sheet), _("版面还没有排好。"))
-        _need_fit_to_print(issue, by, now)
-        files = keep_files(issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now)
+        _require_fit_to_print(issue, by, now)
+        files = store_issue_files(
+            issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now
+        )
         issue.state, issue.printed_at, issue.sheet = Issue.State.PRINTED, now, b""
         issue.save(update_fields=["state", "printed_at", "sheet"])
         acts.add_entry("issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=files)
     return issue
 
 
-def take_back(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
+def unpublish_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
     """Turn a just-published issue back into a proof with the same number, and remove its files."""
     seen = gate.get_visible_or_404(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
     with write_place_entries(seen.place_path, kind=KIND, title=seen.name, by=by, now=now, public=True) as acts:
@@ -102,11 +105,11 @@ def take_back(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
             output.delete()
             attachments.delete_attachment(output.file, by=by, now=now)
         if not issue.sheet:  # a photo was withdrawn meanwhile, and the files were not made again yet
-            lay_out_again(issue, by=by, now=now)
+            request_new_layout(issue, by=by, now=now)
     return issue
 
 
-def correct(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
+def add_issue_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
     """Record a correction to a printed piece, shown on the web at once and on paper in the next issue."""
     text = " ".join(text.split())[:300]
     require(text, _("请写明哪里错了、应当是什么。"))

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.press.actions.writing import PUBLISH, WRITE
 from mulin.apps.press.models import Article, Kind, State
 from mulin.apps.press.queries import drafts
-from mulin.apps.press.table import article_table
+from mulin.apps.press.table import build_article_export_rows
 from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import NOBODY
@@ -40,18 +40,18 @@ STATES: dict[str, tuple[Text, str]] = {
 }
 
 
-def link_articles() -> Link:
+def build_article_list_link() -> Link:
     return Link(_("文章公告"), reverse("press:desk"))
 
 
-def build_state_cell(row: Article) -> Cell:
+def build_article_state_cell(row: Article) -> Cell:
     """Build the table cell that shows an article's state and any pending review."""
     label, style = STATES.get(row.state, ("", ""))
     tags = ((_("待补审"), "gold"),) if row.state == State.PUBLISHED and row.unreviewed_at else ()
     return Cell(label, style=style, tags=tags)
 
 
-def _name_writers(rows: list[Article]) -> list[tuple[Article, str]]:
+def _attach_writer_names(rows: list[Article]) -> list[tuple[Article, str]]:
     names = naming.get_public_actor_names(row.made_by for row in rows)
     return [(row, names.get(row.made_by, "")) for row in rows]
 
@@ -60,7 +60,7 @@ def _name_writers(rows: list[Article]) -> list[tuple[Article, str]]:
 def list_articles(request: Request) -> HttpResponse:
     """List the articles in one state, by default those waiting for the viewer's review."""
     viewer, asked = request.viewer, request.GET.get("state", "")
-    piles = drafts.piles(viewer)
+    piles = drafts.count_articles_by_state(viewer)
     first = State.REVIEW if piles[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
     state = asked if asked in {*STATES, "all"} else first
     every = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
@@ -72,8 +72,8 @@ def list_articles(request: Request) -> HttpResponse:
     ]
     listing = Listing(
         title=gettext_lazy("文章公告"),
-        rows=every if state == "all" else drafts.of_state(viewer, state),
-        prepare=_name_writers,
+        rows=every if state == "all" else drafts.list_articles_in_state(viewer, state),
+        prepare=_attach_writer_names,
         views=[*views, ListTab(_("全部"), "?state=all")],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "title_en", "thread__number"], storable=True),
@@ -92,10 +92,10 @@ def list_articles(request: Request) -> HttpResponse:
             Column(_("类别"), lambda one: one[0].get_kind_display(), sort="kind"),
             Column(_("发布范围"), lambda one: one[0].place.title, sort="place_path"),
             Column(_("拟稿人"), lambda one: one[1]),
-            Column(_("状态"), lambda one: build_state_cell(one[0])),
+            Column(_("状态"), lambda one: build_article_state_cell(one[0])),
             Column(_("最近更新"), lambda one: one[0].thread.changed_at, sort="thread__changed_at"),
         ],
-        export=Export(NOBODY, article_table),
+        export=Export(NOBODY, build_article_export_rows),
         links=[
             Link(_("预览公开页面"), reverse("press:articles"), "eye"),
             Link(_("写公告"), f"{reverse('press:new')}?kind=notice", "megaphone"),

@@ -16,9 +16,9 @@ from django.utils.translation import pgettext, pgettext_lazy
 
 from mulin.apps.press.actions import praising, reviewing
 from mulin.apps.press.actions.writing import PUBLISH, WRITE
-from mulin.apps.press.desk.article_list import build_state_cell, link_articles
-from mulin.apps.press.desk.editor import edit_draft, find_article
-from mulin.apps.press.forms.articles import AgreeForm, NoteForm, PublishForm, WhyForm
+from mulin.apps.press.desk.article_list import build_article_list_link, build_article_state_cell
+from mulin.apps.press.desk.editor import edit_article_draft, get_staff_article_or_404
+from mulin.apps.press.forms.articles import PraiseConsentForm, PublishForm, ReviewNoteForm, WithdrawalReasonForm
 from mulin.apps.press.models import Article, Kind, Review, State
 from mulin.apps.press.queries import drafts, reading
 from mulin.core.gate import Viewer
@@ -39,8 +39,8 @@ STEPS = {
 }
 
 
-def _list_history(row: Article, viewer: Viewer) -> list[TimelineItem]:
-    past, items = drafts.history(row, viewer), []
+def _build_article_timeline(row: Article, viewer: Viewer) -> list[TimelineItem]:
+    past, items = drafts.get_article_history(row, viewer), []
     for one, who in reversed(past["revisions"]):
         title = _("更正") if one.correction else _("保存第 %(n)s 稿") % {"n": one.number}
         items.append(
@@ -68,35 +68,35 @@ def _list_history(row: Article, viewer: Viewer) -> list[TimelineItem]:
     return sorted(items, key=attrgetter("at"))[::-1]
 
 
-def build_record(request: Request, row: Article) -> Record:
+def build_article_record(request: Request, row: Article) -> Record:
     """Build the staff record page of an article, which its action pages also use."""
     return Record(
         title=row.title,
         number=row.thread.number,
         url=reverse("press:write", args=[row.thread.number]),
-        parent=link_articles(),
+        parent=build_article_list_link(),
         layout=LAYOUT,
         template="press/write.html",
         group_post=row.thread.number if row.state == State.PUBLISHED else "",
         facts="press/article_facts.html",
         context=lambda: {
             "article": row,
-            "state": build_state_cell(row),
-            "parts": reading.parts(row),
+            "state": build_article_state_cell(row),
+            "parts": reading.build_display_blocks(row),
             "photos": row.photos.select_related("file"),
-            "history": partial(_list_history, row, request.viewer),
-            **drafts.praised(row, timezone.localdate()),
+            "history": partial(_build_article_timeline, row, request.viewer),
+            **drafts.get_praise_context(row, timezone.localdate()),
         },
     )
 
 
 def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action]:
-    praised = drafts.praised(row, timezone.localdate())
+    praised = drafts.get_praise_context(row, timezone.localdate())
     return {
         "agree": Action(
             _("登记本人同意"),
-            lambda form: praising.agree(**form.cleaned_data, **how),
-            partial(AgreeForm, guardians=praised.get("guardians", ())),
+            lambda form: praising.record_praise_consent(**form.cleaned_data, **how),
+            partial(PraiseConsentForm, guardians=praised.get("guardians", ())),
             offered=bool(praised) and not praised["praise"].agreed_at,
             note=_("同意记入本人的授权记录，本人随时可以撤回。"),
             icon="check",
@@ -104,7 +104,7 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
         ),
         "decline": Action(
             _("登记本人不同意"),
-            lambda _form: praising.decline(**how),
+            lambda _form: praising.decline_praise_article(**how),
             offered=bool(praised),
             icon="circle-x",
             note=_("文章不再登，名字从稿子和报纸里去掉，不能恢复。"),
@@ -112,7 +112,7 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
     }
 
 
-def _build_actions(request: Request, row: Article) -> dict[str, Action]:
+def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
     """Build the actions of an article's staff page, the most pressing first."""
     viewer, state = request.viewer, row.state
     how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
@@ -120,13 +120,13 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
     reviews = publishes and state == State.REVIEW and viewer.ref not in reviewing.list_authors(row)
 
     def publish(form: PublishForm) -> None:
-        published = reviewing.approve(**form.cleaned_data, **how).state == State.PUBLISHED
+        published = reviewing.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED
         messages.success(request, _("已发布。") if published else _("审核通过，到时自动发布。"))
 
     actions = _build_praise_actions(row, how) | {
         "send": Action(
             _("提交审核"),
-            lambda _form: reviewing.send(**how),
+            lambda _form: reviewing.submit_article_for_review(**how),
             offered=state == State.DRAFT,
             icon="send",
             success=_("已提交，等另一位同事审核。"),
@@ -135,15 +135,15 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "back": Action(
             _("退回修改"),
-            lambda form: reviewing.give_back(**form.cleaned_data, **how),
-            NoteForm,
+            lambda form: reviewing.return_article_to_writer(**form.cleaned_data, **how),
+            ReviewNoteForm,
             offered=state in {State.REVIEW, State.SCHEDULED},
             icon="undo-2",
             note=_("稿件回到草稿，拟稿人会在待办里看到。修改意见不公开。"),
         ),
         "hang": Action(
             _("紧急发布"),
-            lambda _form: reviewing.hang(**how),
+            lambda _form: reviewing.publish_urgent_notice(**how),
             offered=state == State.REVIEW and row.kind == Kind.NOTICE and not reviews,
             icon="megaphone",
             success=_("已发布。"),
@@ -152,7 +152,7 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "drop": Action(
             _("作废稿件"),
-            lambda _form: reviewing.drop(**how),
+            lambda _form: reviewing.discard_article(**how),
             offered=state in {State.DRAFT, State.REVIEW},
             icon="trash-2",
             note=_("这篇稿子不能再改，也不能再发布。"),
@@ -171,7 +171,7 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
         )
         actions["confirm"] = Action(
             _("补审通过"),
-            lambda _form: reviewing.confirm(**how),
+            lambda _form: reviewing.confirm_published_article(**how),
             icon="check",
             intro="press/preview.html",
             offered=state == State.PUBLISHED
@@ -181,8 +181,8 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
         )
         actions["withdraw"] = Action(
             _("撤稿"),
-            lambda form: reviewing.withdraw(**form.cleaned_data, **how),
-            WhyForm,
+            lambda form: reviewing.withdraw_article(**form.cleaned_data, **how),
+            WithdrawalReasonForm,
             offered=state == State.PUBLISHED,
             icon="eye-off",
             note=_("公开页面只保留编号和撤稿原因，不能恢复。"),
@@ -191,13 +191,13 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def write(request: Request, number: str) -> HttpResponse:
+def show_article_record(request: Request, number: str) -> HttpResponse:
     """Show an article's staff page; a submitted form that names no action goes to the editor."""
-    row, name = find_article(request, number), get_requested_action(request, "edit")
+    row, name = get_staff_article_or_404(request, number), get_requested_action(request, "edit")
     draft, publishes = row.state == State.DRAFT, request.viewer.can(PUBLISH, row.place_path)
     if name == "edit":
-        return edit_draft(request, row) if draft or request.method == "POST" else redirect(request.path)
-    actions, edit = _build_actions(request, row), Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
+        return edit_article_draft(request, row) if draft or request.method == "POST" else redirect(request.path)
+    actions, edit = _build_article_actions(request, row), Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
     links = [edit] if draft else []
     if draft or (publishes and row.state in {State.REVIEW, State.PUBLISHED}):
         links.append(Link(_("上传照片"), reverse("press:photo", args=[number]), "camera"))
@@ -206,27 +206,29 @@ def write(request: Request, number: str) -> HttpResponse:
         links.append(Link(_("预览公开页面"), reverse("press:article", args=[number]), "eye"))
     step = next((one for one in ("agree", "send", "publish", "confirm") if one in actions and actions[one].offered), "")
     returned = draft and row.reviews.filter(revision=row.version, verdict=Review.Verdict.RETURNED).exists()
-    return serve_record(request, build_record(request, row), actions, next_step=edit if returned else step, links=links)
+    return serve_record(
+        request, build_article_record(request, row), actions, next_step=edit if returned else step, links=links
+    )
 
 
 @declare_page_access(verb=WRITE, post=True)
-def act(request: Request, number: str, what: str) -> HttpResponse:
+def serve_article_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of an article's staff page at its own URL."""
-    row = find_article(request, number)
-    if (action := _build_actions(request, row).get(what)) is None:
+    row = get_staff_article_or_404(request, number)
+    if (action := _build_article_actions(request, row).get(what)) is None:
         raise Http404
-    return serve_action(request, build_record(request, row), action)
+    return serve_action(request, build_article_record(request, row), action)
 
 
 @declare_page_access(verb=WRITE)
-def changes(request: Request, number: str, version: int) -> HttpResponse:
+def show_article_changes(request: Request, number: str, version: int) -> HttpResponse:
     """Show how one version of an article differs from the previous one."""
-    row = find_article(request, number)
-    lines = drafts.changes(row, version)
+    row = get_staff_article_or_404(request, number)
+    lines = drafts.diff_article_version(row, version)
     if lines is None:
         raise Http404
     return render(
         request,
         "press/changes.html",
-        {"article": row, "version": version, "lines": lines, "state": build_state_cell(row)},
+        {"article": row, "version": version, "lines": lines, "state": build_article_state_cell(row)},
     )

@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions import reviewing, writing
 from mulin.apps.press.actions.writing import PUBLISH, WRITE
-from mulin.apps.press.desk.article_list import link_articles
-from mulin.apps.press.forms.articles import FREE, CorrectionForm, NewForm, WordsForm
+from mulin.apps.press.desk.article_list import build_article_list_link
+from mulin.apps.press.forms.articles import SELECTABLE_KINDS, ArticleCorrectionForm, ArticleForm, NewArticleForm
 from mulin.apps.press.models import Article, Review, State
 from mulin.apps.press.queries import drafts, reading
-from mulin.apps.press.rules.notation import Known
+from mulin.apps.press.rules.notation import MarkupVocabulary
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_permitted_places
@@ -26,33 +26,40 @@ from mulin.core.submit import get_form_status_code, refusal_as_form_error, updat
 from mulin.core.workbench import Link
 
 
-def find_article(request: Request, number: str) -> Article:
+def get_staff_article_or_404(request: Request, number: str) -> Article:
     """Return the article with a number, raising 404 unless the viewer writes for its place."""
     rows = Article.objects.select_related("thread", "place")
     return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
 
 
-def _render_editor(request: Request, row: Article | None, known: Known, **context: Any) -> HttpResponse:
-    context |= {"examples": drafts.examples(known, timezone.localdate()), "parent": link_articles()}
+def _render_editor(request: Request, row: Article | None, known: MarkupVocabulary, **context: Any) -> HttpResponse:
+    context |= {
+        "examples": drafts.list_markup_examples(known, timezone.localdate()),
+        "parent": build_article_list_link(),
+    }
     context["editor"] = {"draft": context.pop("draft")}  # the name under which the browser keeps what is typed
     if row is not None:
-        context |= {"article": row, "parts": reading.parts(row), "photos": row.photos.all()}
+        context |= {"article": row, "parts": reading.build_display_blocks(row), "photos": row.photos.all()}
         context["parent"] = Link(row.title, reverse("press:write", args=[row.thread.number]))
     return render(request, "press/editor.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(verb=WRITE, post=True)
-def new(request: Request) -> HttpResponse:
+def start_article(request: Request) -> HttpResponse:
     """Show the editor for a new article and save it as a draft."""
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
-    kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(FREE) else {}
-    known = reading.known(request.POST.get("place") or next(iter(places.values_list("path", flat=True)), ""))
-    form = NewForm(request.POST or None, places=places, names=known, initial=kind)
+    kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(SELECTABLE_KINDS) else {}
+    known = reading.build_markup_vocabulary(
+        request.POST.get("place") or next(iter(places.values_list("path", flat=True)), "")
+    )
+    form = NewArticleForm(request.POST or None, places=places, names=known, initial=kind)
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form):
-            row = writing.begin(said=form.said(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"])
+            row = writing.create_article(
+                said=form.said(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
+            )
             messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
             return redirect("press:write", number=row.thread.number)
     return _render_editor(
@@ -65,18 +72,18 @@ def new(request: Request) -> HttpResponse:
     )
 
 
-def edit_draft(request: Request, row: Article) -> HttpResponse:
+def edit_article_draft(request: Request, row: Article) -> HttpResponse:
     """Show or save a draft article in the editor; the `send` button also submits it for review."""
-    number, known, theirs = row.thread.number, reading.known(row.place_path), None
-    form = WordsForm(
-        request.POST if request.method == "POST" else None, names=known, initial=WordsForm.words(row, known)
+    number, known, theirs = row.thread.number, reading.build_markup_vocabulary(row.place_path), None
+    form = ArticleForm(
+        request.POST if request.method == "POST" else None, names=known, initial=ArticleForm.words(row, known)
     )
     if form.is_valid():
         by, now, based_on = request.viewer, timezone.now(), form.cleaned_data["based_on"] or 0
         with refusal_as_form_error(form) as tried:
-            writing.save(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
+            writing.update_article_draft(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
             if "send" in request.POST:
-                reviewing.send(uuid=row.uuid, by=by, now=now)
+                reviewing.submit_article_for_review(uuid=row.uuid, by=by, now=now)
             said = _("已提交，等另一位同事审核。") if "send" in request.POST else _("草稿已保存。")
             messages.success(request, said, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
@@ -84,7 +91,7 @@ def edit_draft(request: Request, row: Article) -> HttpResponse:
         # Base the form on the current version, so that saving again after seeing the conflict succeeds.
         update_form_version(form, row.version)
         if isinstance(tried.refusal, Changed):
-            theirs = drafts.difference(form.data["text"], row, known)
+            theirs = drafts.diff_against_saved_text(form.data["text"], row, known)
     review = row.reviews.order_by("-pk").first()
     returned = review.note if review and review.verdict == Review.Verdict.RETURNED else ""
     return _render_editor(
@@ -93,17 +100,20 @@ def edit_draft(request: Request, row: Article) -> HttpResponse:
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def correct(request: Request, number: str) -> HttpResponse:
+def edit_published_article(request: Request, number: str) -> HttpResponse:
     """Show or save the correction of a published article, with a note of what was wrong."""
-    row = find_article(request, number)
+    row = get_staff_article_or_404(request, number)
     if row.state != State.PUBLISHED:
         raise Http404
-    known = reading.known(row.place_path)
-    form, theirs = CorrectionForm(request.POST or None, names=known, initial=CorrectionForm.words(row, known)), None
+    known = reading.build_markup_vocabulary(row.place_path)
+    form, theirs = (
+        ArticleCorrectionForm(request.POST or None, names=known, initial=ArticleCorrectionForm.words(row, known)),
+        None,
+    )
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form) as tried:
-            writing.correct(
+            writing.correct_article(
                 uuid=row.uuid,
                 said=form.said(),
                 correction=data["correction"],
@@ -116,7 +126,7 @@ def correct(request: Request, number: str) -> HttpResponse:
         row.refresh_from_db()
         update_form_version(form, row.version)
         if isinstance(tried.refusal, Changed):
-            theirs = drafts.difference(data["text"], row, known)
+            theirs = drafts.diff_against_saved_text(data["text"], row, known)
     return _render_editor(
         request, row, known, form=form, theirs=theirs, title=_("更正"), draft=f"correct-{number}", corrects=True
     )

@@ -10,8 +10,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.press.actions.home_photo import remove_home_photo, set_home_photo
-from mulin.apps.press.actions.identity import VERB
-from mulin.apps.press.queries.identity import community, find_home_photo
+from mulin.apps.press.actions.identity import PUBLISH_PERMISSION
+from mulin.apps.press.queries.identity import find_community_by_code, find_home_photo
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.workbench import Action, Link, Record, serve_record
@@ -34,12 +34,12 @@ class HomePhotoForm(forms.Form):
     )
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=PUBLISH_PERMISSION, post=True)
 def edit_home_photo(request: Request, code: str) -> HttpResponse:
     """Show, replace or remove the photo of a community or of the sub-district."""
     by, whole = request.viewer, find_subdistrict()
-    place = community(code) or (whole if whole and whole.code == code else None)
-    if place is None or not by.can(VERB, place.path):
+    place = find_community_by_code(code) or (whole if whole and whole.code == code else None)
+    if place is None or not by.can(PUBLISH_PERMISSION, place.path):
         raise Http404
     photo = find_home_photo(place.path)
 

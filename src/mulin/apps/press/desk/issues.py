@@ -20,8 +20,8 @@ from mulin.apps.press.actions import issues as actions
 from mulin.apps.press.actions import permits, photos, printing
 from mulin.apps.press.actions.issues import JOB, PUBLISH
 from mulin.apps.press.desk.articles import LAYOUT
-from mulin.apps.press.desk.photos import people_shown
-from mulin.apps.press.forms.issues import BeginForm, CorrectionForm, PrintForm, ShapeForm, SlotForm
+from mulin.apps.press.desk.photos import parse_people_on_photo
+from mulin.apps.press.forms.issues import IssueCorrectionForm, IssueSettingsForm, NewIssueForm, PrintIssueForm, SlotForm
 from mulin.apps.press.models.issues import Issue, Slot
 from mulin.apps.press.queries import issues as queries
 from mulin.core import gate
@@ -62,30 +62,30 @@ STATES: dict[str, tuple[Text, str]] = {
 }
 
 
-def _site(request: Request) -> str:
+def _get_site_url(request: Request) -> str:
     return request.build_absolute_uri("/").rstrip("/")
 
 
-def _issue(request: Request, uuid: UUID) -> Issue:
+def _get_staff_issue_or_404(request: Request, uuid: UUID) -> Issue:
     rows = Issue.objects.select_related("place", "permit").defer("sheet")
     return gate.get_visible_or_404(rows, request.viewer, "desk", uuid=uuid)
 
 
-def _name_issue(row: Issue) -> str:
+def _format_issue_title(row: Issue) -> str:
     return _("%(name)s第 %(n)s 期") % {"name": row.name, "n": row.number}
 
 
-def _build_state(row: Issue) -> Cell:
+def _build_issue_state_cell(row: Issue) -> Cell:
     label, style = STATES.get(row.state, ("", ""))
     return Cell(label, style=style)
 
 
 @declare_page_access(verb=PUBLISH)
-def issues(request: Request) -> HttpResponse:
+def list_staff_issues(request: Request) -> HttpResponse:
     """List the newspaper issues the viewer edits, unprinted ones first."""
     listing = Listing(
         title=gettext_lazy("社区报"),
-        rows=queries.at_desk(request.viewer).order_by(F("printed_at").desc(nulls_first=True), "-pk"),
+        rows=queries.list_editable_issues(request.viewer).order_by(F("printed_at").desc(nulls_first=True), "-pk"),
         views=[ListTab(_("全部")), ListTab(_("待审版"), "?state=proof"), ListTab(_("已出版"), "?state=printed")],
         filters=[
             ChoiceFilter("state", _("状态"), [(code, label) for code, (label, _style) in STATES.items()]),
@@ -95,12 +95,12 @@ def issues(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("期次"),
-                lambda row: Cell(_name_issue(row), reverse("press:issue_desk", args=[row.uuid])),
+                lambda row: Cell(_format_issue_title(row), reverse("press:issue_desk", args=[row.uuid])),
                 sort="number",
             ),
             Column(gettext_lazy("主办单位"), "place__title", sort="place_path"),
             Column(gettext_lazy("出版日期"), "day", sort="day"),
-            Column(gettext_lazy("状态"), _build_state),
+            Column(gettext_lazy("状态"), _build_issue_state_cell),
         ],
         export=Export(NOBODY),
         links=[
@@ -114,23 +114,29 @@ def issues(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def begin(request: Request) -> HttpResponse:
+def start_newspaper_issue(request: Request) -> HttpResponse:
     """Show the form for the next newspaper issue, then create the issue and queue its layout."""
     viewer, now = request.viewer, timezone.now()
-    last = queries.at_desk(viewer).first()
+    last = queries.list_editable_issues(viewer).first()
     usual = {"name": last.name if last else actions.NAME, "motto": last.motto if last else actions.MOTTO}
 
-    def lay_out(form: BeginForm) -> str:
+    def lay_out(form: NewIssueForm) -> str:
         said = form.cleaned_data
-        issue = actions.begin(place=said["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=said["key"])
+        issue = actions.create_issue(
+            place=said["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=said["key"]
+        )
         # Creating an issue only collects its pieces; this call queues the first layout.
-        actions.reshape(uuid=issue.uuid, shape=form.to_issue_settings(), by=viewer, now=now, site=_site(request))
+        actions.update_issue_settings(
+            uuid=issue.uuid, shape=form.to_issue_settings(), by=viewer, now=now, site=_get_site_url(request)
+        )
         return reverse("press:issue_desk", args=[issue.uuid])
 
     action = Action(
         _("新建一期"),
         lay_out,
-        partial(BeginForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **usual}),
+        partial(
+            NewIssueForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **usual}
+        ),
         button=_("自动排版"),
         success="",
         note=_("上一期以来的稿件自动排成版面，出版以前不公开。"),
@@ -138,7 +144,7 @@ def begin(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("社区报"), url=reverse("press:issues_desk")), action)
 
 
-def _list_history(row: Issue) -> list[TimelineItem]:
+def _build_issue_timeline(row: Issue) -> list[TimelineItem]:
     corrections = list(row.corrections.order_by("-pk"))
     who = naming.get_public_actor_names([row.begun_by, *(one.by for one in corrections)])
     items = [TimelineItem(one.at, _("更正"), who.get(one.by, ""), one.text, icon="pencil-line") for one in corrections]
@@ -151,14 +157,14 @@ def _list_history(row: Issue) -> list[TimelineItem]:
     return [*items, TimelineItem(row.begun_at, pgettext("history", "新建一期"), who.get(row.begun_by, ""), icon="plus")]
 
 
-def _build_context(issue: Issue) -> dict[str, Any]:
+def _build_issue_context(issue: Issue) -> dict[str, Any]:
     slots = list(issue.slots.order_by(F("stands").asc(nulls_last=True), "out", "gone", "-offered_weight", "pk"))
     job = None
     if issue.state == Issue.State.LAYOUT:
         job = Job.objects.filter(key=f"{JOB}:{issue.uuid}:{issue.version}").first()
     return {
         "issue": issue,
-        "state": _build_state(issue),
+        "state": _build_issue_state_cell(issue),
         "back_until": way_back.find_undo_deadline(issue.printed_at, timezone.now()),
         "standing": [slot for slot in slots if slot.stands],
         "waiting": [slot for slot in slots if not slot.stands and not slot.gone],
@@ -166,27 +172,27 @@ def _build_context(issue: Issue) -> dict[str, Any]:
         "job": job,
         "failed": job is not None and job.state == State.FAILED,
         "white": f"{issue.white / 10:.1f}",
-        "history": partial(_list_history, issue),
+        "history": partial(_build_issue_timeline, issue),
     }
 
 
-def _build_record(row: Issue) -> Record:
+def _build_issue_record(row: Issue) -> Record:
     return Record(
-        title=_name_issue(row),
+        title=_format_issue_title(row),
         url=reverse("press:issue_desk", args=[row.uuid]),
         parent=Link(_("社区报"), reverse("press:issues_desk")),
         layout=LAYOUT,
         template="press/issue_desk.html",
         facts="press/issue_side.html",
-        context=partial(_build_context, row),
+        context=partial(_build_issue_context, row),
     )
 
 
-def _build_actions(request: Request, row: Issue) -> dict[str, Action]:
+def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
     how: dict[str, Any] = {"uuid": row.uuid, "by": request.viewer, "now": timezone.now()}
     printed = row.printed_at is not None
     shape = partial(
-        ShapeForm, initial={name: getattr(row, name) for name in ("name", "motto", "day", "pages", "leaflet")}
+        IssueSettingsForm, initial={name: getattr(row, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
     readers = _("出版以后工作人员可见，并记入公开台账。") if row.internal else _("出版以后人人可见，并记入公开台账。")
     undoing, relaid = (
@@ -194,14 +200,14 @@ def _build_actions(request: Request, row: Issue) -> dict[str, Action]:
         _("各版重新排，对每篇稿件的设置保留。"),
     )
 
-    def reshape(seed: int, form: ShapeForm) -> None:
-        actions.reshape(shape=form.to_issue_settings(seed), site=_site(request), **how)
+    def reshape(seed: int, form: IssueSettingsForm) -> None:
+        actions.update_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
 
     return {
         "print": Action(
             _("审定出版"),
             lambda form: printing.print_issue(version=form.cleaned_data["version"] or 0, **how),
-            partial(PrintForm, initial={"version": row.version}),
+            partial(PrintIssueForm, initial={"version": row.version}),
             offered=row.state == Issue.State.PROOF,
             note=f"{readers} {undoing}",
             icon="newspaper",
@@ -230,22 +236,24 @@ def _build_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "sample": Action(
             _("登记样本送交"),
-            lambda _form: permits.sample_sent(**how),
+            lambda _form: permits.record_sample_copy_sent(**how),
             offered=printed and row.internal and not row.sample_on,
             icon="send",
             note=_("内部资料印好以后 10 天内，向发证的部门送交样本。"),
         ),
         "correct": Action(
             _("刊登更正"),
-            lambda form: printing.correct(key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **how),
-            partial(CorrectionForm, pieces=[(piece.key, piece.heading) for piece in row.pieces]),
+            lambda form: printing.add_issue_correction(
+                key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **how
+            ),
+            partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in row.pieces]),
             offered=printed,
             icon="pencil-line",
             note=_("更正显示在网页上那篇稿件下面，下一期也会刊登。"),
         ),
         "back": Action(
             _("撤回这一期"),
-            lambda _form: printing.take_back(**how),
+            lambda _form: printing.unpublish_issue(**how),
             in_menu=False,
             note=_("网页和 PDF 都撤下来，版面和期号留着，改好再出。已经下载的收不回来。"),
             success=_("撤回了，网页上看不到了。PDF 要是已经发出去，请告诉对方先别印。"),
@@ -254,16 +262,16 @@ def _build_actions(request: Request, row: Issue) -> dict[str, Action]:
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def issue(request: Request, uuid: UUID) -> HttpResponse:
+def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show an issue's pages and pieces to staff, and answer the page's polling during layout."""
-    row = _issue(request, uuid)
+    row = _get_staff_issue_or_404(request, uuid)
     if request.headers.get("HX-Request") == "true":
         # The page polls while the layout job runs; once the job is done, htmx is told to reload.
         response = HttpResponse(status=204)
         if row.state != Issue.State.LAYOUT:
             response["HX-Refresh"] = "true"
         return response
-    offered = _build_actions(request, row)
+    offered = _build_issue_actions(request, row)
     links = (
         [Link(_("查看本期"), reverse("press:issue", args=[row.place.code, row.number]), "eye")]
         if row.printed_at
@@ -271,31 +279,31 @@ def issue(request: Request, uuid: UUID) -> HttpResponse:
     )
     next_step = next((name for name in ("print", "sample") if offered[name].offered), links[0] if links else "")
     links.append(Link(_("出版许可"), reverse("press:permits"), "shield-check"))
-    return serve_record(request, _build_record(row), offered, next_step=next_step, links=links)
+    return serve_record(request, _build_issue_record(row), offered, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=PUBLISH)
-def picture(request: Request, uuid: UUID, number: int) -> HttpResponse:
+def show_proof_page_image(request: Request, uuid: UUID, number: int) -> HttpResponse:
     """Serve one page of an issue to staff as a JPEG."""
-    found = _issue(request, uuid).pictures.filter(number=number).first()
+    found = _get_staff_issue_or_404(request, uuid).pictures.filter(number=number).first()
     if found is None:
         raise Http404
     return HttpResponse(bytes(found.picture), content_type="image/jpeg")
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def act(request: Request, uuid: UUID, what: str) -> HttpResponse:
+def serve_issue_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve one action of an issue's staff page at its own URL."""
-    row = _issue(request, uuid)
-    if (action := _build_actions(request, row).get(what)) is None:
+    row = _get_staff_issue_or_404(request, uuid)
+    if (action := _build_issue_actions(request, row).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_record(row), action)
+    return serve_action(request, _build_issue_record(row), action)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
+def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     """Show or save the settings of one newspaper piece: rewrite, weight, fixed page or omission."""
-    viewer, now, row = request.viewer, timezone.now(), _issue(request, uuid)
+    viewer, now, row = request.viewer, timezone.now(), _get_staff_issue_or_404(request, uuid)
     piece = get_object_or_404(Slot, issue=row, uuid=slot)
     now_stands = next((one for one in row.pieces if one.key == piece.key), None)
     # An article's photo already has its consents; only a matter's photo needs the people on it named.
@@ -304,19 +312,21 @@ def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     def change(form: SlotForm) -> None:
         data = form.cleaned_data
         try:
-            people, shown = data.get("people", ""), people_shown(data.get("shown", ""), viewer)
+            people, shown = data.get("people", ""), parse_people_on_photo(data.get("shown", ""), viewer)
             with transaction.atomic():
-                actions.change(
+                actions.update_issue_slot(
                     uuid=uuid,
                     slot=slot,
                     edit=form.edit(),
                     version=data["version"],
                     by=viewer,
                     now=now,
-                    site=_site(request),
+                    site=_get_site_url(request),
                 )
                 if people or shown:
-                    photos.name_people(issue=row, key=piece.key, people=people, shown=shown, by=viewer, now=now)
+                    photos.record_people_on_photo(
+                        issue=row, key=piece.key, people=people, shown=shown, by=viewer, now=now
+                    )
         except Refusal:
             piece.refresh_from_db()
             update_form_version(form, piece.version, "version")
@@ -332,6 +342,6 @@ def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
         note=_("只改这一期报纸。改写过正文的，要由另一位同事审定出版。"),
     )
     subject = replace(
-        _build_record(row), facts="press/issue_piece.html", context=lambda: {"slot": piece, "piece": now_stands}
+        _build_issue_record(row), facts="press/issue_piece.html", context=lambda: {"slot": piece, "piece": now_stands}
     )
     return serve_action(request, subject, action)

@@ -15,11 +15,17 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.press.actions import methods as actions
 from mulin.apps.press.actions.writing import PUBLISH, WRITE
-from mulin.apps.press.forms.methods import CardForm, FileForm, NewCardForm, PlaceForm, PublishedCardForm
+from mulin.apps.press.forms.methods import (
+    MethodForm,
+    MethodImportForm,
+    NewMethodForm,
+    PublishableMethodForm,
+    TargetPlaceForm,
+)
 from mulin.apps.press.models import Method
 from mulin.apps.press.queries import methods as queries
 from mulin.apps.press.rules import methods as rules
-from mulin.apps.press.views.methods import method_of
+from mulin.apps.press.views.methods import get_method_or_404
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
@@ -59,18 +65,18 @@ STEPS = {
 }
 
 
-def _build_state(row: Method) -> Cell:
+def _build_method_state_cell(row: Method) -> Cell:
     label, style = STATES.get(row.state, ("", ""))
     return Cell(label, style=style)
 
 
 @declare_page_access(verb=WRITE, post=True)
-def method_list(request: Request) -> HttpResponse:
+def list_staff_methods(request: Request) -> HttpResponse:
     """List the working methods written or copied at the viewer's places, and offer the import."""
     viewer = request.viewer
 
-    def bring(form: FileForm) -> str:
-        row = actions.bring(
+    def bring(form: MethodImportForm) -> str:
+        row = actions.import_method_file(
             data=form.cleaned_data["file"], place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
         return reverse("press:method", args=[row.thread.number])
@@ -78,14 +84,14 @@ def method_list(request: Request) -> HttpResponse:
     importing = Action(
         _("导入工作法"),
         bring,
-        partial(FileForm, places=list_permitted_places(viewer, PUBLISH)),
+        partial(MethodImportForm, places=list_permitted_places(viewer, PUBLISH)),
         icon="upload",
         success=_("已导入。"),
         note=_("导入以后公开，并注明来自哪里。"),
     )
     listing = Listing(
         title=gettext_lazy("工作法"),
-        rows=queries.own(viewer),
+        rows=queries.list_editable_methods(viewer),
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, (label, _style) in STATES.items())],
         filters=[
             SearchFilter(_("内容或编号"), ["content", "thread__number"], storable=True),
@@ -98,7 +104,7 @@ def method_list(request: Request) -> HttpResponse:
             ),
             Column(gettext_lazy("编号"), "thread__number", sort="thread__number"),
             Column(gettext_lazy("来源"), "whose", sort="place_path"),
-            Column(gettext_lazy("状态"), _build_state),
+            Column(gettext_lazy("状态"), _build_method_state_cell),
             Column(gettext_lazy("最近更新"), "thread__changed_at", sort="thread__changed_at"),
         ],
         export=Export(NOBODY),
@@ -112,12 +118,12 @@ def method_list(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def new(request: Request) -> HttpResponse:
+def start_method(request: Request) -> HttpResponse:
     """Show the form for a new working method and save it as a draft."""
 
-    def write(form: NewCardForm) -> str:
+    def write(form: NewMethodForm) -> str:
         said = form.cleaned_data
-        row = actions.write(
+        row = actions.create_method(
             card=form.card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
         )
         return reverse("press:method_desk", args=[row.thread.number])
@@ -125,14 +131,14 @@ def new(request: Request) -> HttpResponse:
     action = Action(
         _("新建工作法"),
         write,
-        partial(NewCardForm, places=list_permitted_places(request.viewer, WRITE)),
+        partial(NewMethodForm, places=list_permitted_places(request.viewer, WRITE)),
         button=_("保存草稿"),
         note=_("草稿不公开。请写到别人照着就能做。"),
     )
     return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
 
 
-def _build_record(row: Method) -> Record:
+def _build_method_record(row: Method) -> Record:
     return Record(
         title=str(row),
         number=row.thread.number,
@@ -143,7 +149,7 @@ def _build_record(row: Method) -> Record:
         default_post="edit",
         context=lambda: {
             "method": row,
-            "state": _build_state(row),
+            "state": _build_method_state_cell(row),
             "texts": [
                 (label, text)
                 for name, (label, _most) in rules.PARTS.items()
@@ -154,18 +160,18 @@ def _build_record(row: Method) -> Record:
     )
 
 
-def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
+def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
     publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
 
-    def edit(form: CardForm) -> None:
-        actions.change(card=form.card(), based_on=form.cleaned_data["based_on"] or 0, **how)
+    def edit(form: MethodForm) -> None:
+        actions.update_method(card=form.card(), based_on=form.cleaned_data["based_on"] or 0, **how)
         if form.cleaned_data.get("show"):
-            actions.show(**how)
+            actions.publish_method(**how)
 
     form = partial(
-        PublishedCardForm if publishes and not shown else CardForm,
-        initial=CardForm.build_initial_data(row.card, row.revision),
+        PublishableMethodForm if publishes and not shown else MethodForm,
+        initial=MethodForm.build_initial_data(row.card, row.revision),
         copied=bool(row.copied),
     )
     note = _("这条工作法已经公开，修改随即可见。") if shown else _("草稿不公开。请写到别人照着就能做。")
@@ -175,7 +181,7 @@ def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     if publishes:
         offered["show"] = Action(
             _("公开"),
-            lambda _form: actions.show(**how),
+            lambda _form: actions.publish_method(**how),
             offered=not shown,
             success=_("已公开。"),
             icon="megaphone",
@@ -183,7 +189,7 @@ def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
         )
         offered["withdraw"] = Action(
             _("撤回"),
-            lambda _form: actions.withdraw(**how),
+            lambda _form: actions.withdraw_method(**how),
             offered=shown,
             icon="eye-off",
             note=_("不再公开。别处已经借鉴的不受影响。"),
@@ -192,10 +198,10 @@ def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def method(request: Request, number: str) -> HttpResponse:
+def show_method_record(request: Request, number: str) -> HttpResponse:
     """Show the staff page of a working method."""
-    row = method_of(request, number, "desk")
-    offered = _build_actions(request.viewer, row)
+    row = get_method_or_404(request, number, "desk")
+    offered = _build_method_actions(request.viewer, row)
     links = [
         Link(_("预览公开页面"), reverse("press:method", args=[number]), "eye"),
         Link(_("打印"), reverse("press:method_pdf", args=[number]), "printer"),
@@ -204,28 +210,28 @@ def method(request: Request, number: str) -> HttpResponse:
     next_step = (
         "show" if "show" in offered and offered["show"].offered and not (row.copied and not row.card.why) else "edit"
     )
-    return serve_record(request, _build_record(row), offered, next_step=next_step, links=links)
+    return serve_record(request, _build_method_record(row), offered, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=WRITE, get=False, post=True)
-def copy(request: Request, number: str) -> HttpResponse:
+def adopt_method(request: Request, number: str) -> HttpResponse:
     """Copy another place's working method to one of the viewer's places."""
     viewer = request.viewer
-    form = PlaceForm(request.POST, places=list_permitted_places(viewer, WRITE))
+    form = TargetPlaceForm(request.POST, places=list_permitted_places(viewer, WRITE))
     if not form.is_valid():
         messages.error(request, _("请选学到哪里。"))
         return redirect("press:method", number)
     with refusal_as_message(request):
-        row = actions.copy(number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now())
+        row = actions.copy_method(number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now())
         messages.success(request, _("学过来了。改成适合这里的，写上为什么改，再给大家看。"))
         return redirect("press:method_desk", row.thread.number)
     return redirect("press:method", number)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def act(request: Request, number: str, what: str) -> HttpResponse:
+def serve_method_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of a working method's staff page at its own URL."""
-    row = method_of(request, number, "desk")
-    if (action := _build_actions(request.viewer, row).get(what)) is None:
+    row = get_method_or_404(request, number, "desk")
+    if (action := _build_method_actions(request.viewer, row).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_record(row), action)
+    return serve_action(request, _build_method_record(row), action)

@@ -35,17 +35,19 @@ from mulin.core.workbench import (
 )
 
 
-def _link_issues() -> Link:
+def _build_issue_list_link() -> Link:
     return Link(_("社区报"), reverse("press:issues_desk"))
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def permits(request: Request) -> HttpResponse:
+def list_printing_permits(request: Request) -> HttpResponse:
     """List the printing permits in use, with the legal provisions they rest on."""
     viewer, now = request.viewer, timezone.now()
     enter = Action(
         _("登记许可"),
-        lambda form: actions.enter(permit=form.permit(), by=viewer, now=now, key=form.cleaned_data["key"]),
+        lambda form: actions.create_printing_permit(
+            permit=form.permit(), by=viewer, now=now, key=form.cleaned_data["key"]
+        ),
         partial(PermitForm, places=list_permitted_places(viewer, PUBLISH)),
         note=_("许可的内容印在报纸上。登记错了，停用以后重新登记。"),
         icon="plus",
@@ -53,7 +55,7 @@ def permits(request: Request) -> HttpResponse:
     rows = gate.filter_visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
     listing = Listing(
         title=gettext_lazy("出版许可"),
-        parent=_link_issues(),
+        parent=_build_issue_list_link(),
         rows=rows.order_by("-ends_on", "-pk"),
         columns=[
             Column(gettext_lazy("批准的名称"), lambda row: Cell(row.name, note=row.get_kind_display()), sort="name"),
@@ -79,16 +81,18 @@ def permits(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def retire(request: Request, uuid: UUID) -> HttpResponse:
+def confirm_permit_retirement(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then retire a printing permit."""
     row = gate.get_visible_or_404(Permit.objects.all(), request.viewer, "desk", uuid=uuid)
     action = Action(
         _("停用许可"),
-        lambda _form: actions.retire(uuid=uuid, by=request.viewer, now=timezone.now()),
+        lambda _form: actions.retire_printing_permit(uuid=uuid, by=request.viewer, now=timezone.now()),
         note=_("用这张许可、还没有出版的报纸要重新排。"),
     )
     return serve_action(
         request,
-        ActionSubject(title=_("出版许可"), number=row.number, url=reverse("press:permits"), parent=_link_issues()),
+        ActionSubject(
+            title=_("出版许可"), number=row.number, url=reverse("press:permits"), parent=_build_issue_list_link()
+        ),
         action,
     )

@@ -13,11 +13,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions import photos
-from mulin.apps.press.actions.photos import Taken
+from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.actions.writing import WRITE
-from mulin.apps.press.desk.articles import build_record
-from mulin.apps.press.desk.editor import find_article
-from mulin.apps.press.forms.articles import CutForm, PhotoForm
+from mulin.apps.press.desk.articles import build_article_record
+from mulin.apps.press.desk.editor import get_staff_article_or_404
+from mulin.apps.press.forms.articles import PhotoCropForm, PhotoForm
 from mulin.apps.press.models import Article, Photo
 from mulin.core.access.person_lookup import get_person_by_typed_text
 from mulin.core.gate import Viewer
@@ -26,30 +26,32 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Action, serve_action
 
 
-def people_shown(typed: str, viewer: Viewer) -> list[Person]:
+def parse_people_on_photo(typed: str, viewer: Viewer) -> list[Person]:
     """Resolve a typed list of names, each with its door where needed, to people."""
     return [get_person_by_typed_text(name, viewer) for name in re.split(r"[、，,；;\n]+", typed) if name.strip()]
 
 
 @declare_page_access(verb=WRITE, post=True)
-def add(request: Request, number: str) -> HttpResponse:
+def upload_article_photo(request: Request, number: str) -> HttpResponse:
     """Show the upload form for an article's photo and attach the photo."""
-    row, viewer = find_article(request, number), request.viewer
+    row, viewer = get_staff_article_or_404(request, number), request.viewer
 
     def upload(form: PhotoForm) -> str:
         data = form.cleaned_data
-        taken = Taken(data["alt"], data["credit"], data["people"], people_shown(data["shown"], viewer))
-        made = photos.add(uuid=row.uuid, data=data["file"].read(), taken=taken, by=viewer, now=timezone.now())
+        taken = PhotoDetails(data["alt"], data["credit"], data["people"], parse_people_on_photo(data["shown"], viewer))
+        made = photos.add_article_photo(
+            uuid=row.uuid, data=data["file"].read(), taken=taken, by=viewer, now=timezone.now()
+        )
         messages.success(request, _("放好了。在正文里写一行【照片%(n)s】，照片就在那里。") % {"n": made.number})
         return reverse("press:cut", args=[number, made.number])
 
     note = _("照片随文章公开。认得出的人，都要事先同意。")
     return serve_action(
-        request, build_record(request, row), Action(_("上传照片"), upload, PhotoForm, note=note, success="")
+        request, build_article_record(request, row), Action(_("上传照片"), upload, PhotoForm, note=note, success="")
     )
 
 
-def _one(row: Article, photo: int) -> Photo:
+def _get_photo_or_404(row: Article, photo: int) -> Photo:
     found = row.photos.select_related("article", "file__thread").filter(number=photo).first()
     if found is None:
         raise Http404
@@ -57,14 +59,14 @@ def _one(row: Article, photo: int) -> Photo:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def cut(request: Request, number: str, photo: int) -> HttpResponse:
+def edit_article_photo(request: Request, number: str, photo: int) -> HttpResponse:
     """Edit a photo's description and crop focus; a click on the photo sets the focus."""
-    row = find_article(request, number)
-    one = _one(row, photo)
+    row = get_staff_article_or_404(request, number)
+    one = _get_photo_or_404(row, photo)
 
-    def describe(form: CutForm) -> str:
+    def describe(form: PhotoCropForm) -> str:
         data = form.cleaned_data
-        photos.describe(
+        photos.update_photo_details(
             photo=one,
             alt=data["alt"],
             credit=data["credit"],
@@ -77,27 +79,31 @@ def cut(request: Request, number: str, photo: int) -> HttpResponse:
     action = Action(
         _("编辑照片"),
         describe,
-        partial(CutForm, initial={"alt": one.alt, "credit": one.credit}),
+        partial(PhotoCropForm, initial={"alt": one.alt, "credit": one.credit}),
         button=_("保存"),
         intro="press/cut.html",
         note=_("在正文里写一行【照片%(n)s】，照片就在那里。") % {"n": one.number},
     )
     return serve_action(
-        request, replace(build_record(request, row), facts="press/cuts.html", context=lambda: {"photo": one}), action
+        request,
+        replace(build_article_record(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
+        action,
     )
 
 
 @declare_page_access(verb=WRITE, post=True)
-def drop(request: Request, number: str, photo: int) -> HttpResponse:
+def confirm_photo_removal(request: Request, number: str, photo: int) -> HttpResponse:
     """Ask for confirmation, then remove a photo from an article, even a published one."""
-    row = find_article(request, number)
-    one = _one(row, photo)
+    row = get_staff_article_or_404(request, number)
+    one = _get_photo_or_404(row, photo)
     action = Action(
         _("删除照片"),
-        lambda _form: photos.remove(photo=one, by=request.viewer, now=timezone.now()),
+        lambda _form: photos.remove_article_photo(photo=one, by=request.viewer, now=timezone.now()),
         success=_("已删除。"),
         note=_("照片连同文件一起删除，无法恢复。"),
     )
     return serve_action(
-        request, replace(build_record(request, row), facts="press/cuts.html", context=lambda: {"photo": one}), action
+        request,
+        replace(build_article_record(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
+        action,
     )

@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions import praising
-from mulin.apps.press.actions.writing import WRITE, Wording
+from mulin.apps.press.actions.writing import WRITE, ArticleContent
 from mulin.apps.press.forms.articles import PraiseForm
 from mulin.apps.press.queries import reading
 from mulin.apps.press.rules import notation
@@ -18,16 +18,16 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 
 
 @declare_page_access(verb=WRITE, post=True)
-def propose(request: Request, number: str) -> HttpResponse:
+def start_praise_article(request: Request, number: str) -> HttpResponse:
     """Show the form that drafts a praise article from a voice; consent is recorded on the article."""
     viewer = request.viewer
-    voice = praising.voice_of(number, viewer)
+    voice = praising.get_readable_voice_thread(number, viewer)
 
     def begin(form: PraiseForm) -> str:
         data = form.cleaned_data
-        blocks = notation.read(data["text"], reading.known(voice.place_path))
-        said = Wording(data["title"], blocks, section=data["section"], byline=viewer.name[:60])
-        row = praising.propose(
+        blocks = notation.parse_article_markup(data["text"], reading.build_markup_vocabulary(voice.place_path))
+        said = ArticleContent(data["title"], blocks, section=data["section"], byline=viewer.name[:60])
+        row = praising.create_praise_article(
             voice=number,
             person=resolve_person_field(form, "who", viewer),
             said=said,

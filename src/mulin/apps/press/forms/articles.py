@@ -9,20 +9,20 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.actions.writing import LONGEST, Wording
+from mulin.apps.press.actions.writing import MAX_ARTICLE_LENGTH, ArticleContent
 from mulin.apps.press.models import Article, Kind, Photo
 from mulin.apps.press.rules.blocks import Block, Picture
-from mulin.apps.press.rules.notation import Known, read, write
+from mulin.apps.press.rules.notation import MarkupVocabulary, format_article_markup, parse_article_markup
 from mulin.core.fields import DayField, MomentField, TokenField, refusal_as_validation_error
 from mulin.core.people.models import Person
 from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 
-FREE = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]  # praise begins at a voice
+SELECTABLE_KINDS = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]  # praise begins at a voice
 
 
-class Carried(forms.TextInput):
+class HiddenDraftInput(forms.TextInput):
     """A hidden input saved with the browser's local draft, so that a draft remembers its base version."""
 
     is_hidden = True
@@ -31,15 +31,15 @@ class Carried(forms.TextInput):
         super().__init__({"hidden": True})
 
 
-class WordsForm(forms.Form):
+class ArticleForm(forms.Form):
     """The form for an article's text; `based_on` is the version that was edited."""
 
-    kind = forms.ChoiceField(label=_("类别"), choices=FREE, widget=forms.RadioSelect, initial=Kind.STORY)
+    kind = forms.ChoiceField(label=_("类别"), choices=SELECTABLE_KINDS, widget=forms.RadioSelect, initial=Kind.STORY)
     title = forms.CharField(label=_("标题"), max_length=120)
     deck = forms.CharField(label=_("副题"), max_length=120, required=False, help_text=_("标题下面的一句话"))
     text = forms.CharField(
         label=_("正文"),
-        max_length=LONGEST + 3000,
+        max_length=MAX_ARTICLE_LENGTH + 3000,
         widget=forms.Textarea(attrs={"rows": 18, "data-marks": "marks"}),
         help_text=_("一段一行。小标题、照片、数字的写法见“怎么写”"),
     )
@@ -47,9 +47,9 @@ class WordsForm(forms.Form):
     section = forms.CharField(label=_("栏目"), max_length=12, required=False, help_text=_("像“邻里”“办事”“学堂”"))
     until = DayField(label=_("有效期至"), required=False, help_text=_("过了这天就不再列出来；公告最好写上"))
     title_en = forms.CharField(label=_("英文标题"), max_length=200, required=False)
-    based_on = forms.IntegerField(widget=Carried, required=False, min_value=0, max_value=10**6)
+    based_on = forms.IntegerField(widget=HiddenDraftInput, required=False, min_value=0, max_value=10**6)
 
-    def __init__(self, *args: Any, names: Known, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, names: MarkupVocabulary, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if self.initial.get("kind") == Kind.PRAISE:
             self.fields["kind"] = forms.CharField(widget=forms.HiddenInput, max_length=200, disabled=True)
@@ -60,23 +60,23 @@ class WordsForm(forms.Form):
         """Parse the text's markup into blocks."""
         text: str = self.cleaned_data["text"]
         with refusal_as_validation_error():
-            self.blocks = read(text, self.names)
+            self.blocks = parse_article_markup(text, self.names)
         return text
 
-    def said(self) -> Wording:
-        """Return the cleaned data as a `Wording`."""
+    def said(self) -> ArticleContent:
+        """Return the cleaned data as a `ArticleContent`."""
         names = ("title", "kind", "section", "title_en", "deck", "byline", "until")
-        return Wording(blocks=self.blocks, **{name: self.cleaned_data[name] for name in names})
+        return ArticleContent(blocks=self.blocks, **{name: self.cleaned_data[name] for name in names})
 
     @staticmethod
-    def words(article: Article, names: Known) -> dict[str, Any]:
+    def words(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
         """Return the form's initial data for an existing article."""
         same = {name: getattr(article, name) for name in ("kind", "title", "title_en", "deck", "byline", "section")}
         last = to_local_date(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
-        return {**same, "text": write(article.parts, names), "until": last, "based_on": article.version}
+        return {**same, "text": format_article_markup(article.parts, names), "until": last, "based_on": article.version}
 
 
-class NewForm(PlaceChoicesMixin, WordsForm):
+class NewArticleForm(PlaceChoicesMixin, ArticleForm):
     """The form for a new article, with the place it is published for."""
 
     place = forms.ModelChoiceField(
@@ -86,7 +86,7 @@ class NewForm(PlaceChoicesMixin, WordsForm):
     field_order = ("place",)
 
 
-class CorrectionForm(WordsForm):
+class ArticleCorrectionForm(ArticleForm):
     """The form for correcting a published article, with a public note of the mistake."""
 
     correction = forms.CharField(
@@ -95,11 +95,11 @@ class CorrectionForm(WordsForm):
     field_order = ("correction",)
 
     @staticmethod
-    def words(article: Article, names: Known) -> dict[str, Any]:
+    def words(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
         """Return an article's initial form data, without the lines of photos removed since."""
         there = set(article.photos.values_list("number", flat=True))
         left = [block for block in article.parts if not isinstance(block, Picture) or block.photo in there]
-        return {**WordsForm.words(article, names), "text": write(left, names)}
+        return {**ArticleForm.words(article, names), "text": format_article_markup(left, names)}
 
 
 class PraiseForm(forms.Form):
@@ -115,14 +115,14 @@ class PraiseForm(forms.Form):
     title = forms.CharField(label=_("标题"), max_length=120)
     text = forms.CharField(
         label=_("正文"),
-        max_length=LONGEST,
+        max_length=MAX_ARTICLE_LENGTH,
         widget=forms.Textarea(attrs={"rows": 8}),
         help_text=_("用自己的话写。反映人的原话和名字不公开，请不要抄上去。"),
     )
     key = TokenField()
 
 
-class AgreeForm(forms.Form):
+class PraiseConsentForm(forms.Form):
     """The form that records whether the praised person or a guardian consented."""
 
     given_by = forms.ModelChoiceField(Person.objects.all(), label=_("由谁同意"), to_field_name="uuid", required=False)
@@ -136,13 +136,13 @@ class AgreeForm(forms.Form):
         )
 
 
-class NoteForm(forms.Form):
+class ReviewNoteForm(forms.Form):
     """The form for a reviewer's note on what the writer should change."""
 
     note = forms.CharField(label=_("修改意见"), max_length=500, widget=forms.Textarea(attrs={"rows": 3}))
 
 
-class WhyForm(forms.Form):
+class WithdrawalReasonForm(forms.Form):
     """The form for the public reason an article is withdrawn."""
 
     why = forms.CharField(label=_("撤稿原因"), max_length=300, help_text=_("读者看得到"))
@@ -154,8 +154,8 @@ class PublishForm(forms.Form):
     on = MomentField(label=_("发布时间"), required=False, help_text=_("空着就是现在"))
 
 
-PRESSED = (216, 432)  # as wide as a photo is shown to be pressed on, on a phone and on a desk
-SPOTS = {
+FOCUS_PICKER_WIDTHS = (216, 432)  # as wide as a photo is shown to be pressed on, on a phone and on a desk
+FOCUS_CHOICES = {
     "": _("就这样"),
     "50-40": _("中间"),
     "50-15": _("上面"),
@@ -169,7 +169,7 @@ SPOTS = {
 }
 
 
-class AboutForm(forms.Form):
+class PhotoDescriptionForm(forms.Form):
     """The form for a photo's alternative text and photographer."""
 
     alt = forms.CharField(
@@ -178,7 +178,7 @@ class AboutForm(forms.Form):
     credit = forms.CharField(label=_("摄影"), max_length=40)
 
 
-class PhotoForm(AboutForm):
+class PhotoForm(PhotoDescriptionForm):
     """The upload form for a photo, with its description and the people shown on it."""
 
     file = forms.FileField(label=_("照片"), help_text=_("JPG、PNG 或 WebP"), widget=forms.FileInput)
@@ -196,10 +196,10 @@ class PhotoForm(AboutForm):
     field_order = ("file",)
 
 
-class CutForm(AboutForm):
+class PhotoCropForm(PhotoDescriptionForm):
     """The form for an existing photo's description and crop focus, clicked on the photo or chosen."""
 
-    spot = forms.ChoiceField(label=_("裁剪时保留的位置"), choices=list(SPOTS.items()), required=False)
+    spot = forms.ChoiceField(label=_("裁剪时保留的位置"), choices=list(FOCUS_CHOICES.items()), required=False)
 
     def get_crop_focus(self, photo: Photo) -> tuple[int, int]:
         """Return the crop focus in percent from the left and from the top.
@@ -207,7 +207,7 @@ class CutForm(AboutForm):
         Activating the photo by keyboard sends 0, 0, which counts as no click.
         """
         wide, high = photo.file.width or 1, photo.file.height or 1
-        for width in PRESSED:
+        for width in FOCUS_PICKER_WIDTHS:
             across, down = (self.data.get(f"at{width}.{axis}", "")[:5] for axis in "xy")
             if across.isdecimal() and down.isdecimal() and int(across) + int(down):
                 return min(100 * int(across) // width, 100), min(100 * int(down) * wide // (width * high), 100)

@@ -13,11 +13,11 @@ from mulin.core.language import choose_localized_name
 from mulin.engines import identity
 from mulin.engines.identity.colour import written
 
-CHIP = (
+HUE_SWATCH_HTML = (
     '<svg class="swatch" viewBox="0 0 24 24" aria-hidden="true" focusable="false">'
     '<circle cx="12" cy="12" r="12" fill="{}"/></svg><span>{}</span>'
 )
-SIGN = (
+MOTIF_SWATCH_HTML = (
     '<svg class="swatch swatch--motif" aria-hidden="true" focusable="false"><use href="{}#{}"></use></svg>'
     "<span>{}</span>"
 )
@@ -42,7 +42,7 @@ HUES = {
 }
 
 
-class FaceForm(forms.Form):
+class LogoForm(forms.Form):
     """The form for a community's name, English name, hue and motif."""
 
     name = forms.CharField(label=_("名称"), max_length=identity.LONGEST)
@@ -58,11 +58,13 @@ class FaceForm(forms.Form):
         # A valid hue that is not among the presets stays selectable, as the current colour.
         if asked.isdecimal() and 0 <= int(asked) < 360 and int(asked) not in hues:
             hues[int(asked)] = _("现在的颜色")
-        chips = [(hue, format_html(CHIP, written(identity.palette(hue).main), name)) for hue, name in hues.items()]
+        chips = [
+            (hue, format_html(HUE_SWATCH_HTML, written(identity.palette(hue).main), name)) for hue, name in hues.items()
+        ]
         self.fields["hue"].choices = chips  # type: ignore[attr-defined]
         sprite = reverse("press:motifs")
         motifs = [
-            (one.code, format_html(SIGN, sprite, one.code, choose_localized_name(one.name, one.name_en)))
+            (one.code, format_html(MOTIF_SWATCH_HTML, sprite, one.code, choose_localized_name(one.name, one.name_en)))
             for one in identity.MOTIFS.values()
         ]
         self.fields["motif"].choices = motifs  # type: ignore[attr-defined]

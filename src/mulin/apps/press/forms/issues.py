@@ -7,17 +7,17 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.actions.issues import Shape
+from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.forms.articles import PhotoForm
 from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
-from mulin.apps.press.rules.composing import LEAD, PAGES, Edit
+from mulin.apps.press.rules.composing import LEAD_WEIGHT, PAGES, PieceEdit
 from mulin.core.fields import DayField, TokenField
 from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
-class ShapeForm(forms.Form):
+class IssueSettingsForm(forms.Form):
     """The form for a newspaper issue's name, motto, date and number of pages."""
 
     name = forms.CharField(
@@ -33,14 +33,14 @@ class ShapeForm(forms.Form):
     )
     leaflet = forms.BooleanField(label=_("有许可也不用，这一期印成宣传资料"), required=False)
 
-    def to_issue_settings(self, seed: int = 0) -> Shape:
+    def to_issue_settings(self, seed: int = 0) -> IssueSettings:
         """Return the cleaned data as issue settings with the given layout seed."""
-        return Shape(
+        return IssueSettings(
             seed=seed, **{name: self.cleaned_data[name] for name in ("name", "motto", "day", "pages", "leaflet")}
         )
 
 
-class BeginForm(PlaceChoicesMixin, ShapeForm):
+class NewIssueForm(PlaceChoicesMixin, IssueSettingsForm):
     """The form for a new newspaper issue, with the place that publishes it."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -91,7 +91,7 @@ class SlotForm(forms.Form):
 
     def __init__(self, *args: Any, slot: Slot, pages: int, pictured: bool = False, **kwargs: Any) -> None:
         """Set up the fields; `pictured` means the piece has a matter's photo whose people must be named."""
-        initial = {name: getattr(slot, name) for name in ("version", *Edit.__dataclass_fields__)}
+        initial = {name: getattr(slot, name) for name in ("version", *PieceEdit.__dataclass_fields__)}
         shown = {"title": slot.offered, "deck": slot.offered_deck, "text": slot.offered_text}
         initial |= {name: initial[name] or offered for name, offered in shown.items()}
         super().__init__(*args, **kwargs | {"initial": initial})
@@ -104,18 +104,18 @@ class SlotForm(forms.Form):
         ]
         self.fields["page"].choices = chosen  # type: ignore[attr-defined]
         usual = _("原来的：%(n)s") % {"n": slot.offered_weight}
-        self.fields["weight"].choices = [("", usual), *((n, n) for n in range(LEAD, 0, -1))]  # type: ignore[attr-defined]
+        self.fields["weight"].choices = [("", usual), *((n, n) for n in range(LEAD_WEIGHT, 0, -1))]  # type: ignore[attr-defined]
 
-    def edit(self) -> Edit:
+    def edit(self) -> PieceEdit:
         """Return the editor's decisions; a text left unchanged keeps following its source."""
-        said = {name: self.cleaned_data[name] for name in Edit.__dataclass_fields__}
+        said = {name: self.cleaned_data[name] for name in PieceEdit.__dataclass_fields__}
         for name in ("title", "deck", "text"):
             if name not in self.changed_data:
                 said[name] = getattr(self._slot, name)
-        return Edit(**said)
+        return PieceEdit(**said)
 
 
-class CorrectionForm(forms.Form):
+class IssueCorrectionForm(forms.Form):
     """The form for a correction to a printed newspaper piece."""
 
     piece = forms.ChoiceField(label=_("稿件"))
@@ -126,7 +126,7 @@ class CorrectionForm(forms.Form):
         self.fields["piece"].choices = pieces  # type: ignore[attr-defined]
 
 
-class PrintForm(forms.Form):
+class PrintIssueForm(forms.Form):
     """The form that carries the version of the proof the editor saw."""
 
     version = forms.IntegerField(widget=forms.HiddenInput, required=False, min_value=0, max_value=10**9)

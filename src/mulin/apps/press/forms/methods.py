@@ -7,8 +7,8 @@ from typing import Any, cast
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.rules.method_file import LARGEST
-from mulin.apps.press.rules.methods import PARTS, STEP, STEPS, Card
+from mulin.apps.press.rules.method_file import MAX_FILE_BYTES
+from mulin.apps.press.rules.methods import PARTS, STEP, STEPS, MethodCard
 from mulin.core.fields import TokenField
 from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -23,33 +23,33 @@ HINTS = {
 }
 
 
-def _text(name: str, rows: int) -> forms.CharField:
+def _build_textarea_field(name: str, rows: int) -> forms.CharField:
     title, longest = PARTS[name]
     box = forms.Textarea(attrs={"rows": rows})
     return forms.CharField(label=cast("str", title), max_length=longest, help_text=HINTS[name], widget=box)
 
 
-class CardForm(forms.Form):
+class MethodForm(forms.Form):
     """The form for a working method; `why` is asked only for a copied one."""
 
     title = forms.CharField(label=cast("str", PARTS["title"][0]), max_length=PARTS["title"][1])
-    problem = _text("problem", 3)
+    problem = _build_textarea_field("problem", 3)
     steps = forms.CharField(
         label=_("怎么做"),
         help_text=_("一行写一步，写到别人照着就能做"),
         max_length=(STEP + 2) * STEPS,
         widget=forms.Textarea(attrs={"rows": 7}),
     )
-    people = _text("people", 2)
-    cost = _text("cost", 2)
-    result = _text("result", 3)
+    people = _build_textarea_field("people", 2)
+    cost = _build_textarea_field("cost", 2)
+    result = _build_textarea_field("result", 3)
     figures = forms.MultipleChoiceField(
         label=_("放哪些数字"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
         help_text=_("由系统按记录统计，不能手填"),
     )
-    why = _text("why", 3)
+    why = _build_textarea_field("why", 3)
     based_on = forms.IntegerField(required=False, widget=forms.HiddenInput)
     key = TokenField(required=False, max_length=40)
 
@@ -62,19 +62,19 @@ class CardForm(forms.Form):
             del self.fields["why"]
 
     @staticmethod
-    def build_initial_data(card: Card, revision: int) -> dict[str, Any]:
+    def build_initial_data(card: MethodCard, revision: int) -> dict[str, Any]:
         """Return the form's initial data for a method's card."""
         return {**card.plain(), "steps": "\n".join(card.steps), "based_on": revision}
 
-    def card(self) -> Card:
+    def card(self) -> MethodCard:
         """Return the cleaned data as a method's card."""
         said = self.cleaned_data
         steps = tuple(line.strip() for line in said["steps"].splitlines() if line.strip())
         parts = {name: " ".join(said.get(name, "").split()) for name in PARTS}
-        return Card(**parts, steps=steps, figures=tuple(said["figures"]))
+        return MethodCard(**parts, steps=steps, figures=tuple(said["figures"]))
 
 
-class NewCardForm(PlaceChoicesMixin, CardForm):
+class NewMethodForm(PlaceChoicesMixin, MethodForm):
     """The form for a new working method, with the place it belongs to."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -83,13 +83,13 @@ class NewCardForm(PlaceChoicesMixin, CardForm):
     field_order = ["place", "title"]
 
 
-class PublishedCardForm(CardForm):
+class PublishableMethodForm(MethodForm):
     """The form for a working method, with a checkbox to publish it on saving."""
 
     show = forms.BooleanField(label=_("保存后公开"), required=False)
 
 
-class PlaceForm(PlaceChoicesMixin):
+class TargetPlaceForm(PlaceChoicesMixin):
     """The form for the place a working method is copied to."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -97,7 +97,7 @@ class PlaceForm(PlaceChoicesMixin):
     )
 
 
-class FileForm(PlaceForm):
+class MethodImportForm(TargetPlaceForm):
     """The upload form for a working method exported by another installation."""
 
     file = forms.FileField(
@@ -109,4 +109,4 @@ class FileForm(PlaceForm):
 
     def clean_file(self) -> bytes:
         """Read the upload up to one byte past the size limit, enough to detect an oversized file."""
-        return bytes(self.cleaned_data["file"].read(LARGEST + 1))
+        return bytes(self.cleaned_data["file"].read(MAX_FILE_BYTES + 1))

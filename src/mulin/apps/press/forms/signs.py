@@ -14,7 +14,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import geocode_address
 from mulin.core.submit import refusal_as_form_error
 
-LOOKS = {
+HEADING_LABELS = {
     0: _("朝北看"),
     45: _("朝东北看"),
     90: _("朝东看"),
@@ -39,7 +39,10 @@ class SignForm(forms.Form):
         label=_("在哪幢楼旁边"), max_length=60, help_text=_("写楼号，像 3；也可以写经度和纬度，像 120.0101,30.0102")
     )
     heading = forms.TypedChoiceField(
-        label=_("看牌子的人朝哪边看"), choices=list(LOOKS.items()), coerce=int, help_text=_("箭头和地图都按这个方向画")
+        label=_("看牌子的人朝哪边看"),
+        choices=list(HEADING_LABELS.items()),
+        coerce=int,
+        help_text=_("箭头和地图都按这个方向画"),
     )
     needs = forms.MultipleChoiceField(label=_("指向的设施"), widget=forms.CheckboxSelectMultiple)
 
@@ -54,11 +57,11 @@ class SignForm(forms.Form):
         home, at = data.get("community"), data.get("at", "")
         if home and at:
             with refusal_as_form_error(self, "at"):
-                data["point"] = _point(home, at)
+                data["point"] = _parse_sign_position(home, at)
         return data
 
 
-def _point(home: Place, at: str) -> tuple[int, int]:
+def _parse_sign_position(home: Place, at: str) -> tuple[int, int]:
     parts = at.replace("，", ",").split(",")
     if len(parts) == 2:
         return parse_degrees(parts[0], 180), parse_degrees(parts[1], 90)

@@ -8,7 +8,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.rules.composing import PAGES, Copy, Edit, load
+from mulin.apps.press.rules.composing import PAGES, ComposedPiece, PieceEdit, load_pieces
 
 
 class Issue(models.Model):
@@ -71,9 +71,9 @@ class Issue(models.Model):
         return self.permit is not None and self.permit.internal
 
     @property
-    def pieces(self) -> list[Copy]:
+    def pieces(self) -> list[ComposedPiece]:
         """Return the pieces on the issue's pages, in reading order."""
-        return load(self.content)
+        return load_pieces(self.content)
 
     @property
     def noted(self) -> list[str]:
@@ -131,9 +131,9 @@ class Slot(models.Model):
         return (self.title or self.offered).replace("\n", "").replace("\r", "")
 
     @property
-    def edit(self) -> Edit:
-        """Return the editors' decisions about the piece as an `Edit`."""
-        return Edit(**{name: getattr(self, name) for name in Edit.__dataclass_fields__})
+    def edit(self) -> PieceEdit:
+        """Return the editors' decisions about the piece as an `PieceEdit`."""
+        return PieceEdit(**{name: getattr(self, name) for name in PieceEdit.__dataclass_fields__})
 
 
 class Page(models.Model):

@@ -14,7 +14,7 @@ from mulin.core.places.queries import find_subdistrict
 
 
 class Method(models.Model):
-    """A working method with a register number; `content` is canonical JSON of `rules.methods.Card`.
+    """A working method with a register number; `content` is canonical JSON of `rules.methods.MethodCard`.
 
     `uuid` is the same in every installation. `copied` is the source card as it was on the day of copying.
     For an imported method `home` names the place it belongs to and `brought` holds the figures that came
@@ -37,19 +37,19 @@ class Method(models.Model):
         return self.card.title
 
     @property
-    def card(self) -> rules.Card:
+    def card(self) -> rules.MethodCard:
         """Return the method's content as a card."""
-        return rules.read(json.loads(self.content))
+        return rules.parse_method_card(json.loads(self.content))
 
     @property
-    def original(self) -> rules.Card | None:
+    def original(self) -> rules.MethodCard | None:
         """Return the source card as it was when copied, or None if the method is no copy."""
-        return rules.read(json.loads(self.copied)) if self.copied else None
+        return rules.parse_method_card(json.loads(self.copied)) if self.copied else None
 
     @property
-    def figures(self) -> tuple[method_file.Figure, ...]:
+    def figures(self) -> tuple[method_file.ExportedFigure, ...]:
         """Return the figures that came with an imported method."""
-        return tuple(method_file.Figure(**one) for one in json.loads(self.brought or "[]"))
+        return tuple(method_file.ExportedFigure(**one) for one in json.loads(self.brought or "[]"))
 
     @property
     def whose(self) -> str:

@@ -55,4 +55,4 @@ class Sign(models.Model):
     @property
     def printed(self) -> tuple[signs.Arrow, ...]:
         """Return the arrows printed on the sign."""
-        return signs.load(self.arrows)
+        return signs.load_arrows(self.arrows)

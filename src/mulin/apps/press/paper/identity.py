@@ -13,7 +13,7 @@ GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # a PDF each, s
 
 
 @cache
-def types() -> identity.Type:
+def load_logo_fonts() -> identity.Type:
     """Load the machine's fonts for logos and signs, once per process."""
     book = typeset.FontBook.of_machine()
     serif, bold, plain = (book.files(*each) for each in (("serif", 700), ("sans", 700), ("sans", 400)))
@@ -21,25 +21,27 @@ def types() -> identity.Type:
 
 
 @cache
-def look(face: identity.Face) -> typeset.Look:
+def build_pdf_style(face: identity.Face) -> typeset.Look:
     """Build the colours and logo that a community's PDFs use."""
     main, tint, gold = (written(getattr(face.palette, name)) for name in ("main", "tint", "gold"))
     on_colour = lockups.badge(face, "reversed").svg()
     return typeset.Look(main=main, tint=tint, gold=gold, mark=lockups.badge(face).svg(), reversed=on_colour)
 
 
-def page_of(drawing: identity.Drawing, *, cut: bool = False) -> typeset.Drawn:
+def build_drawing_page(drawing: identity.Drawing, *, cut: bool = False) -> typeset.Drawn:
     """Build a PDF page the size of a drawing; `cut` adds bleed and crop marks for a print shop."""
     more = 2 * identity.MARGIN if cut else 0
     svg = drawing.for_print() if cut else drawing.svg()
     return typeset.Drawn(svg=svg, wide_mm=drawing.wide + more, high_mm=drawing.high + more, title=drawing.title)
 
 
-def packed(face: identity.Face, drawn: Mapping[str, identity.Drawing]) -> bytes:
+def pack_drawings_as_zip(face: identity.Face, drawn: Mapping[str, identity.Drawing]) -> bytes:
     """Pack a community's drawings into the ZIP for the print shop."""
     files = {"README.txt": identity.told(face, drawn).encode("utf-8-sig")}
     for group in GROUPS:
-        if pages := [page_of(drawing, cut=True) for name, drawing in drawn.items() if name.startswith(f"{group}/")]:
+        if pages := [
+            build_drawing_page(drawing, cut=True) for name, drawing in drawn.items() if name.startswith(f"{group}/")
+        ]:
             files[f"{group}.pdf"] = typeset.sheet("drawn", pages).pdf
     files |= {f"{name}.svg": drawing.svg().encode() for name, drawing in drawn.items()}
     files |= {"web/theme.css": identity.theme(face).encode(), "web/favicon.svg": identity.favicon(face).encode()}

@@ -5,27 +5,32 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.apps.press.models import Sign, SignState
-from mulin.apps.press.paper.identity import packed, types
-from mulin.apps.press.paper.signs import drawn
-from mulin.apps.press.queries.identity import board, contact, face_of, rooms
-from mulin.apps.press.queries.plates import floors, houses
+from mulin.apps.press.paper.identity import load_logo_fonts, pack_drawings_as_zip
+from mulin.apps.press.paper.signs import draw_sign_panel
+from mulin.apps.press.queries.identity import (
+    build_contact_details,
+    get_community_logo,
+    get_notice_board_heading,
+    list_door_plates,
+)
+from mulin.apps.press.queries.plates import list_building_plates, list_floor_plates
 from mulin.core.places.models import Place
 from mulin.engines import identity
 
 
-def parcel(place: Place, link: str, now: datetime) -> bytes:
+def build_print_shop_kit(place: Place, link: str, now: datetime) -> bytes:
     """Build a community's ZIP for the print shop; `link` is the URL shown on its notice board."""
-    face, reached = face_of(place), contact(place, link)
+    face, reached = get_community_logo(place), build_contact_details(place, link)
     drawings = identity.kit(
         face,
-        types(),
+        load_logo_fonts(),
         reached,
-        board=board(place),
-        rooms=rooms(place, now),
-        houses=houses(place),
-        floors=floors(place, reached.phone),
+        board=get_notice_board_heading(place),
+        rooms=list_door_plates(place, now),
+        houses=list_building_plates(place),
+        floors=list_floor_plates(place, reached.phone),
     )
     signs = Sign.objects.filter(place=place).exclude(state=SignState.GONE).select_related("place").order_by("pk")
     for number, sign in enumerate(signs, 1):
-        drawings[f"street/{sign.kind}-{number:02}"] = drawn(sign, now)
-    return packed(face, drawings)
+        drawings[f"street/{sign.kind}-{number:02}"] = draw_sign_panel(sign, now)
+    return pack_drawings_as_zip(face, drawings)

@@ -12,7 +12,7 @@ from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 
 
-def published(
+def list_published_articles(
     place: str, now: datetime, *, kinds: Collection[str] = (), since: datetime | None = None, above: bool = False
 ) -> QuerySet[Article]:
     """Return a place's published, unexpired articles, newest first, for newspaper, website and feeds.

@@ -14,33 +14,33 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models import Article, Kind, Praise, State
 from mulin.apps.press.queries import reading
 from mulin.apps.press.rules import notation
-from mulin.apps.press.rules.blocks import Count, load
-from mulin.apps.press.rules.comparing import Line, compare
-from mulin.apps.press.rules.notation import Known
+from mulin.apps.press.rules.blocks import LiveFigure, load_blocks
+from mulin.apps.press.rules.comparing import DiffLine, diff_texts
+from mulin.apps.press.rules.notation import MarkupVocabulary
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Purpose
 from mulin.core.people.queries import list_delegates
 
-OPEN = (State.REVIEW, State.DRAFT, State.SCHEDULED, State.PUBLISHED)
-HEADS = {"title": "标题", "deck": "副题", "byline": "谁写的", "section": "栏目", "title_en": "英文标题"}
+ACTIVE_STATES = (State.REVIEW, State.DRAFT, State.SCHEDULED, State.PUBLISHED)
+HEADER_LABELS = {"title": "标题", "deck": "副题", "byline": "谁写的", "section": "栏目", "title_en": "英文标题"}
 
 
-def piles(viewer: Viewer) -> dict[State, int]:
+def count_articles_by_state(viewer: Viewer) -> dict[State, int]:
     """Count the viewer's articles in each active state."""
     rows = gate.filter_visible(Article.objects.order_by(), viewer, "desk")
     found = dict(rows.values_list("state").annotate(n=Many("pk")))
-    return {state: found.get(state, 0) for state in OPEN}
+    return {state: found.get(state, 0) for state in ACTIVE_STATES}
 
 
-def of_state(viewer: Viewer, state: str) -> QuerySet[Article]:
+def list_articles_in_state(viewer: Viewer, state: str) -> QuerySet[Article]:
     """Return the viewer's articles in one state, most recently changed first."""
     rows = gate.filter_visible(Article.objects.filter(state=state), viewer, "desk")
     return rows.select_related("thread", "place").order_by("-thread__changed_at", "-pk")
 
 
-def history(article: Article, viewer: Viewer) -> dict[str, Any]:
+def get_article_history(article: Article, viewer: Viewer) -> dict[str, Any]:
     """Return an article's revisions and reviews with their authors' names, newest first."""
     revisions, reviews = list(article.revisions.order_by("-number")), list(article.reviews.order_by("-pk"))
     who = get_public_actor_names({row.by for row in revisions} | {row.by for row in reviews})
@@ -51,44 +51,47 @@ def history(article: Article, viewer: Viewer) -> dict[str, Any]:
     }
 
 
-def praised(article: Article, today: date) -> dict[str, Any]:
+def get_praise_context(article: Article, today: date) -> dict[str, Any]:
     """Return an article's praise record and who may still consent as guardian; empty for other articles."""
-    if article.kind != Kind.PRAISE or article.state not in OPEN:
+    if article.kind != Kind.PRAISE or article.state not in ACTIVE_STATES:
         return {}
     praise = Praise.objects.select_related("person").get(article=article)
     asked = [] if praise.agreed_at else list_delegates(praise.person, Purpose.NEWS, on=today)
     return {"praise": praise, "guardians": asked}
 
 
-def _text(words: str, known: Known) -> str:
+def _format_revision_text(words: str, known: MarkupVocabulary) -> str:
     """Format a stored revision as text: its header fields, then its blocks in editor markup."""
     said = json.loads(words)
-    heads = [f"【{name}】{said[key]}" for key, name in HEADS.items() if said[key]]
-    return "\n".join([*heads, notation.write(load(said["blocks"]), known)])
+    heads = [f"【{name}】{said[key]}" for key, name in HEADER_LABELS.items() if said[key]]
+    return "\n".join([*heads, notation.format_article_markup(load_blocks(said["blocks"]), known)])
 
 
-def difference(typed: str, article: Article, known: Known) -> list[Line]:
+def diff_against_saved_text(typed: str, article: Article, known: MarkupVocabulary) -> list[DiffLine]:
     """Return the lines in which an article's saved text differs from the typed text."""
-    return [line for line in compare(typed, notation.write(article.parts, known)) if not line.same]
+    return [line for line in diff_texts(typed, notation.format_article_markup(article.parts, known)) if not line.same]
 
 
-def changes(article: Article, version: int) -> list[Line] | None:
+def diff_article_version(article: Article, version: int) -> list[DiffLine] | None:
     """Compare a version of an article with the previous one; return None if there is no such version."""
     rows = dict(article.revisions.filter(number__in=[version, version - 1]).values_list("number", "words"))
     if version not in rows:
         return None
-    known = reading.known(article.place_path)
-    before = _text(rows[version - 1], known) if version - 1 in rows else ""
-    return compare(before, _text(rows[version], known))
+    known = reading.build_markup_vocabulary(article.place_path)
+    before = _format_revision_text(rows[version - 1], known) if version - 1 in rows else ""
+    return diff_texts(before, _format_revision_text(rows[version], known))
 
 
-def examples(known: Known, today: date) -> list[tuple[str, str]]:
+def list_markup_examples(known: MarkupVocabulary, today: date) -> list[tuple[str, str]]:
     """Return sample markup with explanations, including a line for each live figure of last month."""
     last = today.replace(day=1) - timedelta(days=1)
     # The markup names figures by their Chinese titles, whatever the interface language.
     with translation.override("zh-hans"):
         months = (last.replace(day=1).isoformat(), last.isoformat())
-        figures = [notation.write([Count(key, known.here, *months)], known) for key in known.figures.values()]
+        figures = [
+            notation.format_article_markup([LiveFigure(key, known.here, *months)], known)
+            for key in known.figures.values()
+        ]
     marks = [
         ("【小标题】", _("一个小标题")),
         ("【引语】……——王奶奶", _("谁说的一句话")),

@@ -14,17 +14,17 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.engines import identity
 
-PLAIN = (178, "roofs")  # the green and the roofs of Mulin itself, until a community has chosen
-INDOORS = ("service", "library", "activity", "canteen", "clinic")  # places of the community that have a door
-DOORS = 8
+DEFAULT_HUE_AND_MOTIF = (178, "roofs")  # the green and the roofs of Mulin itself, until a community has chosen
+INDOOR_NEEDS = ("service", "library", "activity", "canteen", "clinic")  # places of the community that have a door
+MAX_DOOR_PLATES = 8
 HOME_PHOTO = "home_photo"  # the role of its attachment
 
 
-def community(code: str) -> Place | None:
+def find_community_by_code(code: str) -> Place | None:
     return Place.objects.filter(kind__in=COMMUNITIES, code=code).first()
 
 
-def chosen(place: Place) -> Identity | None:
+def find_chosen_logo(place: Place) -> Identity | None:
     """Return the logo a community has chosen, or None."""
     return Identity.objects.filter(place=place).first()
 
@@ -34,32 +34,34 @@ def find_home_photo(path: str) -> Attachment | None:
     return Attachment.objects.filter(thread__kind="face", thread__place_path=path, role=HOME_PHOTO).first()
 
 
-def usual(place: Place) -> identity.Face:
+def build_default_logo(place: Place) -> identity.Face:
     """Build the logo of a community that has not chosen one."""
-    return identity.Face(place.name[: identity.LONGEST], place.name_en[: identity.LONGEST_EN], *PLAIN)
+    return identity.Face(place.name[: identity.LONGEST], place.name_en[: identity.LONGEST_EN], *DEFAULT_HUE_AND_MOTIF)
 
 
-def face_of(place: Place) -> identity.Face:
+def get_community_logo(place: Place) -> identity.Face:
     """Return a community's chosen logo, or the default one."""
-    row = chosen(place)
-    return row.face if row else usual(place)
+    row = find_chosen_logo(place)
+    return row.face if row else build_default_logo(place)
 
 
-def contact(place: Place, link: str = "") -> identity.Contact:
+def build_contact_details(place: Place, link: str = "") -> identity.Contact:
     """Build a community's contact details for print: duty phone, sub-district and link."""
     whole = find_subdistrict()
     return identity.Contact(choose_duty_phone(place, whole), whole.name if whole else "", link)
 
 
-def board(place: Place) -> str:
+def get_notice_board_heading(place: Place) -> str:
     """Return the heading of a notice board, which differs for a village and an urban community."""
     return "党务公开 · 村务公开 · 财务公开" if place.kind == Kind.VILLAGE else "党务公开 · 居务公开 · 财务公开"
 
 
-def rooms(place: Place, now: datetime) -> list[identity.Room]:
+def list_door_plates(place: Place, now: datetime) -> list[identity.Room]:
     """Return the door plate data of a community's indoor facilities."""
-    rows = Facility.objects.filter(build_in_force_filter(to_local_date(now)), place_path=place.path, need__in=INDOORS)
-    found = sorted(rows, key=lambda row: (INDOORS.index(row.need), row.pk))[:DOORS]
+    rows = Facility.objects.filter(
+        build_in_force_filter(to_local_date(now)), place_path=place.path, need__in=INDOOR_NEEDS
+    )
+    found = sorted(rows, key=lambda row: (INDOOR_NEEDS.index(row.need), row.pk))[:MAX_DOOR_PLATES]
     return [
         identity.Room(
             row.name,

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models import Article, Permit, Photo
 from mulin.apps.press.models.issues import Correction, Issue, Slot
 from mulin.apps.press.rules import composing
-from mulin.apps.press.rules.composing import HEADS, Copy, Shot
+from mulin.apps.press.rules.composing import CHECK_CODE_KEY, ComposedPiece, PiecePhoto
 from mulin.core import gate, news, storage
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
@@ -26,27 +26,27 @@ from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Filler, Paper
 
-SOON = timedelta(days=45)
+UPCOMING_MEETING_WINDOW = timedelta(days=45)
 
 
-def offered(issue: Issue, now: datetime) -> list[Story]:
+def list_offered_pieces(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
     past = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
     told = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, past))
-    return [*composing.heard(told), *_heads(now), *_corrections(issue)]
+    return [*composing.boost_section_leaders(told), *_build_check_code_piece(now), *_build_corrections_piece(issue)]
 
 
-def _sealed(now: datetime) -> Day | None:
+def _find_last_sealed_day(now: datetime) -> Day | None:
     """Return the latest sealed day of the register before today, or None."""
     return Day.objects.filter(date__lt=to_local_date(now)).order_by("-date").first()
 
 
-def _heads(now: datetime) -> Iterable[Story]:
+def _build_check_code_piece(now: datetime) -> Iterable[Story]:
     """Yield the piece with the register's check code, with which readers can prove nothing was rewritten."""
-    sealed = _sealed(now)
+    sealed = _find_last_sealed_day(now)
     if sealed:
         yield Story(
-            key=HEADS,
+            key=CHECK_CODE_KEY,
             section=HELP,
             title="这张纸，您留着有用",
             text=(
@@ -59,7 +59,7 @@ def _heads(now: datetime) -> Iterable[Story]:
         )
 
 
-def _corrections(issue: Issue) -> Iterable[Story]:
+def _build_corrections_piece(issue: Issue) -> Iterable[Story]:
     """Yield the piece that prints the corrections made since the last issue."""
     rows = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related("issue")
     lines = []
@@ -71,24 +71,28 @@ def _corrections(issue: Issue) -> Iterable[Story]:
         yield Story(key="corrections", section=HELP, title="更正", text=text, weight=6, must=True)
 
 
-def shots(pieces: Sequence[Story]) -> dict[str, Shot]:
+def get_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
     """Return the pieces' publicly visible photos, keyed by file UUID."""
     wanted = [piece.photo for piece in pieces if piece.photo]
     rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted, content_type="image/jpeg"), ANONYMOUS, "read")
-    found = {str(row.uuid): Shot(str(row.uuid), row.caption, row.caption[:120]) for row in rows if row.caption}
+    found = {str(row.uuid): PiecePhoto(str(row.uuid), row.caption, row.caption[:120]) for row in rows if row.caption}
     for photo in Photo.objects.filter(file__uuid__in=wanted).select_related("file"):
         focus = (photo.focus_x, photo.focus_y)
         name = str(photo.file.uuid)
-        found[name] = Shot(
-            name, photo.alt, composing.caption(photo.file.caption or photo.alt, photo.names), photo.credit, focus
+        found[name] = PiecePhoto(
+            name,
+            photo.alt,
+            composing.format_photo_caption(photo.file.caption or photo.alt, photo.names),
+            photo.credit,
+            focus,
         )
     return found
 
 
-def composed(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[Copy]:
+def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[ComposedPiece]:
     """Return the pieces that go into an issue, with the editors' changes applied."""
     edits = {slot.key: slot.edit for slot in slots}
-    pictures = shots(pieces)
+    pictures = get_piece_photos(pieces)
     homes = dict(
         Place.objects.filter(path__in={get_community_path(p.place_path) for p in pieces if p.place_path}).values_list(
             "path", "name"
@@ -100,17 +104,17 @@ def composed(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> li
         if edit and not edit.out:
             home = homes.get(get_community_path(piece.place_path), "") if piece.place_path else ""
             byline = "　".join(part for part in (home if home != issue.place.name else "", piece.number) if part)
-            found.append(composing.composed(piece, edit, byline=byline, photo=pictures.get(piece.photo)))
-    return composing.led(found)
+            found.append(composing.apply_piece_edit(piece, edit, byline=byline, photo=pictures.get(piece.photo)))
+    return composing.promote_lead_piece(found)
 
 
-def photos(pieces: Iterable[Copy]) -> dict[str, bytes]:
+def read_photo_files(pieces: Iterable[ComposedPiece]) -> dict[str, bytes]:
     """Return the bytes of the pieces' photos by file UUID, omitting files that are gone."""
     rows = Attachment.objects.filter(uuid__in=[piece.photo.file for piece in pieces if piece.photo])
     return {str(row.uuid): data for row in rows if (data := storage.read_file(row.path)) is not None}
 
 
-def with_photos(pieces: Sequence[Copy]) -> list[Copy]:
+def strip_hidden_photos(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     """Return printed pieces without the photos that the public may no longer see."""
     wanted = [piece.photo.file for piece in pieces if piece.photo]
     rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted), ANONYMOUS, "read")
@@ -118,14 +122,14 @@ def with_photos(pieces: Sequence[Copy]) -> list[Copy]:
     return [replace(one, photo=None) if one.photo and one.photo.file not in there else one for one in pieces]
 
 
-def permit_for(issue: Issue, now: datetime) -> Permit | None:
+def find_permit_for_issue(issue: Issue, now: datetime) -> Permit | None:
     """Return the newest permit valid both today and on the issue's date; None means a leaflet."""
     first, last = sorted((issue.day, to_local_date(now)))
     rows = Permit.objects.filter(place=issue.place, retired_at=None, starts_on__lte=first, ends_on__gte=last)
     return None if issue.leaflet else rows.order_by("pk").last()
 
 
-def _imprint(issue: Issue, publisher: str) -> str:
+def _format_imprint(issue: Issue, publisher: str) -> str:
     permit = issue.permit
     if permit is None:
         return ""
@@ -137,17 +141,17 @@ def _imprint(issue: Issue, publisher: str) -> str:
     )
 
 
-def paper(issue: Issue, now: datetime) -> Paper:
+def build_masthead(issue: Issue, now: datetime) -> Paper:
     """Build an issue's masthead and footer for the typesetter."""
     own = issue.place.kind == Kind.STREET
     publisher = get_subdistrict_office() if own else get_community_committee(issue.place_path)
-    sealed = _sealed(now)
+    sealed = _find_last_sealed_day(now)
     look = find_print_theme(issue.place_path)
     return Paper(
         colour=look.main if look else Paper.colour,
         mark=look.mark if look else "",
         licence=issue.licence,
-        imprint=_imprint(issue, publisher.name[:26]),
+        imprint=_format_imprint(issue, publisher.name[:26]),
         numbered=issue.permit is not None or not issue.licence,
         name=issue.name,
         publisher=publisher.name[:26],
@@ -160,12 +164,14 @@ def paper(issue: Issue, now: datetime) -> Paper:
     )
 
 
-def fillers(issue: Issue, now: datetime) -> tuple[Filler, ...]:
+def list_column_fillers(issue: Issue, now: datetime) -> tuple[Filler, ...]:
     """Return short texts, true on the given day, that fill the space at the foot of columns."""
     phone = choose_duty_phone(issue.place, find_subdistrict())
     found = [Filler("有话想说？", f"打 {phone}，或者到窗口来。说的每一句都有回音。")]
     meetings = Meeting.objects.filter(
-        place_path__below=issue.place_path, state=Meeting.State.NOTICED, starts_at__range=(now, now + SOON)
+        place_path__below=issue.place_path,
+        state=Meeting.State.NOTICED,
+        starts_at__range=(now, now + UPCOMING_MEETING_WINDOW),
     )
     found += [
         Filler("您也来", f"{format_chinese_datetime(row.starts_at.astimezone(ZONE))}，{row.room}：{row.title}"[:60])
@@ -178,7 +184,7 @@ def fillers(issue: Issue, now: datetime) -> tuple[Filler, ...]:
     return tuple(found)
 
 
-def printed(place: str = "") -> QuerySet[Issue]:
+def list_printed_issues(place: str = "") -> QuerySet[Issue]:
     """Return the public printed issues, newest first, with their large fields deferred."""
     rows = gate.filter_visible(
         Issue.objects.select_related("place").defer("content", "sheet", "remarks"), ANONYMOUS, "read"
@@ -186,13 +192,13 @@ def printed(place: str = "") -> QuerySet[Issue]:
     return (rows.filter(place_path=place) if place else rows).order_by("-printed_at", "-pk")
 
 
-def at_desk(viewer: Viewer) -> QuerySet[Issue]:
+def list_editable_issues(viewer: Viewer) -> QuerySet[Issue]:
     """Return the issues of the places where the viewer publishes, newest first."""
     rows = Issue.objects.select_related("place").defer("content", "sheet", "remarks")
     return gate.filter_visible(rows, viewer, "desk").order_by("-day", "-pk")
 
 
-def put_right(issue: Issue) -> dict[str, list[str]]:
+def get_corrections_by_piece(issue: Issue) -> dict[str, list[str]]:
     """Return the notes added to each piece since printing: corrections and withdrawn articles."""
     found: dict[str, list[str]] = {}
     for key, text in issue.corrections.order_by("pk").values_list("key", "text"):
@@ -211,7 +217,7 @@ def put_right(issue: Issue) -> dict[str, list[str]]:
     return {key: notes for key, notes in found.items() if notes}
 
 
-def standing(pieces: Iterable[Copy], pages: Mapping[str, int]) -> list[Copy]:
+def assign_pieces_to_pages(pieces: Iterable[ComposedPiece], pages: Mapping[str, int]) -> list[ComposedPiece]:
     """Return the placed pieces with their page numbers, in reading order, omitting unplaced ones."""
     order = {key: place for place, key in enumerate(pages)}
     there = [replace(piece, page=pages[piece.key]) for piece in pieces if piece.key in pages]

@@ -12,7 +12,7 @@ NUMBERED = re.compile(r"(\d{1,4}[A-Za-z]?) ?(\D{1,3})")
 DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey stands before the last two digits
 
 
-def houses(place: Place) -> list[identity.House]:
+def list_building_plates(place: Place) -> list[identity.House]:
     """Return a plate for each of a community's buildings whose name is a number."""
     rows = Place.objects.filter(kind=Kind.BUILDING, path__below=place.path).select_related("parent")
     found = []
@@ -25,7 +25,7 @@ def houses(place: Place) -> list[identity.House]:
     return [plate for *_order, plate in sorted(found)]
 
 
-def floors(place: Place, phone: str) -> list[identity.Floor]:
+def list_floor_plates(place: Place, phone: str) -> list[identity.Floor]:
     """Return one plate per floor up to a community's highest; a village of houses has none."""
     codes = Place.objects.filter(kind=Kind.DOOR, path__below=place.path).order_by("code").values_list("code", flat=True)
     highest = max((int(door[1]) for code in codes.distinct() if (door := DOOR.fullmatch(code))), default=0)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.apps.press.queries.signs import OLD, Spot
+from mulin.apps.press.queries.signs import OLD, SignPosition
 from mulin.apps.press.rules.signs import Arrow
 from mulin.core.places.walking import WalkingMap
 from mulin.engines import identity, reach
@@ -15,10 +15,10 @@ from mulin.engines.identity.maps import Course, Metres
 
 FAR_M = 700  # farther than any panel shows
 MINUTES = 5
-FREE = {"yes": True, "no": False, "": None}
+STEP_FREE_VALUES = {"yes": True, "no": False, "": None}
 
 
-def _course(flags: int) -> Course:
+def _classify_map_line(flags: int) -> Course:
     if flags & reach.Way.WATER:
         return "water"
     if flags & reach.Way.WALL:
@@ -28,7 +28,7 @@ def _course(flags: int) -> Course:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
-def surroundings(known: WalkingMap, spot: Spot, arrows: Sequence[Arrow]) -> identity.Surroundings:
+def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Sequence[Arrow]) -> identity.Surroundings:
     """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
     net, raw = known.net, known.net.raw
     here: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
@@ -41,7 +41,9 @@ def surroundings(known: WalkingMap, spot: Spot, arrows: Sequence[Arrow]) -> iden
     lines = []
     for way in np.unique(np.searchsorted(raw.start, steps, side="right") - 1).tolist():
         points = net.xy[raw.refs[raw.start[way] : raw.start[way + 1]]]
-        lines.append(identity.Line(_course(int(raw.flags[way])), metres(points), raw.names[int(raw.name[way])]))
+        lines.append(
+            identity.Line(_classify_map_line(int(raw.flags[way])), metres(points), raw.names[int(raw.name[way])])
+        )
     houses = metres(net.project(known.doors.lon7, known.doors.lat7))
     places = {str(facility.uuid): number for number, facility in enumerate(known.facilities)}
     goals = []
@@ -50,16 +52,25 @@ def surroundings(known: WalkingMap, spot: Spot, arrows: Sequence[Arrow]) -> iden
             at = net.project(known.places.lon7[[number]], known.places.lat7[[number]])
             goals.append(
                 identity.Goal(
-                    metres(at)[0], arrow.need, arrow.name, arrow.minutes, arrow.name_en, FREE[arrow.step_free]
+                    metres(at)[0],
+                    arrow.need,
+                    arrow.name,
+                    arrow.minutes,
+                    arrow.name_en,
+                    STEP_FREE_VALUES[arrow.step_free],
                 )
             )
     return identity.Surroundings(
-        lines, [each for each in houses if max(map(abs, each)) <= FAR_M], goals, _reached(known, spot, metres), MINUTES
+        lines,
+        [each for each in houses if max(map(abs, each)) <= FAR_M],
+        goals,
+        _compute_walking_area(known, spot, metres),
+        MINUTES,
     )
 
 
-def _reached(
-    known: WalkingMap, spot: Spot, metres: Callable[[NDArray[np.float64]], list[Metres]]
+def _compute_walking_area(
+    known: WalkingMap, spot: SignPosition, metres: Callable[[NDArray[np.float64]], list[Metres]]
 ) -> list[list[Metres]]:
     door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
     if door.edge[0] < 0:

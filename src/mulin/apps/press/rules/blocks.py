@@ -50,7 +50,7 @@ class Picture:
 
 
 @dataclass(frozen=True)
-class Count:
+class LiveFigure:
     """A reference to a live figure (`core.records.figures`) for a place and period; no value is stored."""
 
     figure: str
@@ -71,46 +71,48 @@ class Facts:
     rows: tuple[tuple[str, str], ...]
 
 
-Block = Paragraph | Heading | Quote | Points | Picture | Count | Facts
-KINDS: dict[str, type[Any]] = {
+Block = Paragraph | Heading | Quote | Points | Picture | LiveFigure | Facts
+BLOCK_TYPES: dict[str, type[Any]] = {
     "paragraph": Paragraph,
     "heading": Heading,
     "quote": Quote,
     "list": Points,
     "photo": Picture,
-    "figure": Count,
+    "figure": LiveFigure,
     "notice": Facts,
 }
-NAMES = {kind: name for name, kind in KINDS.items()}
+BLOCK_TYPE_NAMES = {kind: name for name, kind in BLOCK_TYPES.items()}
 
 
-def dump(blocks: Iterable[Block]) -> str:
+def dump_blocks(blocks: Iterable[Block]) -> str:
     """Serialise article blocks as the canonical JSON that is stored and hashed.
 
-    >>> dump([Paragraph("灯亮了。"), Picture(1)])
+    >>> dump_blocks([Paragraph("灯亮了。"), Picture(1)])
     '[{"is":"paragraph","text":"灯亮了。"},{"caption":"","is":"photo","photo":1}]'
     """
-    return canon.dumps([{"is": NAMES[type(block)], **asdict(block)} for block in blocks])
+    return canon.dumps([{"is": BLOCK_TYPE_NAMES[type(block)], **asdict(block)} for block in blocks])
 
 
-def _frozen(value: Any) -> Any:
-    return tuple(map(_frozen, value)) if isinstance(value, list) else value
+def _convert_lists_to_tuples(value: Any) -> Any:
+    return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
 
 
 @lru_cache(128)  # a list asks for the summary and for the photo of each
-def load(text: str) -> tuple[Block, ...]:
+def load_blocks(text: str) -> tuple[Block, ...]:
     """Parse stored JSON into article blocks.
 
-    >>> load(dump([Facts((("时间", "周三下午两点"),))]))
+    >>> load_blocks(dump_blocks([Facts((("时间", "周三下午两点"),))]))
     (Facts(rows=(('时间', '周三下午两点'),)),)
     """
     return tuple(
-        KINDS[said["is"]](**{name: _frozen(value) for name, value in said.items() if name != "is"})
+        BLOCK_TYPES[said["is"]](
+            **{name: _convert_lists_to_tuples(value) for name, value in said.items() if name != "is"}
+        )
         for said in json.loads(text or "[]")
     )
 
 
-def words(blocks: Iterable[Block]) -> list[str]:
+def list_text_lines(blocks: Iterable[Block]) -> list[str]:
     """Return the plain text of article blocks line by line, for search, feeds and reading aloud."""
     found: list[str] = []
     for block in blocks:

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from difflib import SequenceMatcher
 
 PHRASE = re.compile(r"[^，。！？；：、\s]+[，。！？；：、\s]*|[，。！？；：、\s]+")
-ALIKE = 0.4  # below it two lines have so little in common that they are read better one after the other
+MIN_LINE_SIMILARITY = 0.4  # below it two lines have so little in common that they are read better one after the other
 
 
 @dataclass(frozen=True)
-class Piece:
+class DiffSegment:
     """A run of words in a diff, marked `same`, `gone` or `new`."""
 
     kind: str
@@ -20,10 +20,10 @@ class Piece:
 
 
 @dataclass(frozen=True)
-class Line:
+class DiffLine:
     """One line of a diff, made of segments."""
 
-    pieces: tuple[Piece, ...]
+    pieces: tuple[DiffSegment, ...]
 
     @property
     def same(self) -> bool:
@@ -31,42 +31,46 @@ class Line:
         return all(piece.kind == "same" for piece in self.pieces)
 
 
-def _within(before: str, after: str) -> Line | None:
+def _diff_phrases(before: str, after: str) -> DiffLine | None:
     """Diff two lines phrase by phrase; return None if they are too different to pair."""
     old, new = PHRASE.findall(before), PHRASE.findall(after)
     matcher = SequenceMatcher(None, old, new, autojunk=False)
-    if matcher.ratio() < ALIKE:
+    if matcher.ratio() < MIN_LINE_SIMILARITY:
         return None
     pieces = []
     for what, i, j, k, n in matcher.get_opcodes():
         if what == "equal":
-            pieces.append(Piece("same", "".join(old[i:j])))
+            pieces.append(DiffSegment("same", "".join(old[i:j])))
             continue
-        pieces += [Piece("gone", "".join(old[i:j]))] if i < j else []
-        pieces += [Piece("new", "".join(new[k:n]))] if k < n else []
-    return Line(tuple(pieces))
+        pieces += [DiffSegment("gone", "".join(old[i:j]))] if i < j else []
+        pieces += [DiffSegment("new", "".join(new[k:n]))] if k < n else []
+    return DiffLine(tuple(pieces))
 
 
-def _whole(kind: str, lines: Sequence[str]) -> Iterator[Line]:
-    yield from (Line((Piece(kind, line),)) for line in lines)
+def _mark_whole_lines(kind: str, lines: Sequence[str]) -> Iterator[DiffLine]:
+    yield from (DiffLine((DiffSegment(kind, line),)) for line in lines)
 
 
-def compare(before: str, after: str) -> list[Line]:
+def diff_texts(before: str, after: str) -> list[DiffLine]:
     """Return the lines of both texts as a diff, with removed lines in their old position.
 
-    >>> lines = compare("灯坏了两个月，换好了。", "灯坏了三个月，换好了。")
+    >>> lines = diff_texts("灯坏了两个月，换好了。", "灯坏了三个月，换好了。")
     >>> [[(piece.kind, piece.text) for piece in line.pieces] for line in lines]
     [[('gone', '灯坏了两个月，'), ('new', '灯坏了三个月，'), ('same', '换好了。')]]
     """
     old, new = before.splitlines(), after.splitlines()
-    found: list[Line] = []
+    found: list[DiffLine] = []
     for what, i, j, k, n in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         if what == "equal":
-            found += _whole("same", old[i:j])
+            found += _mark_whole_lines("same", old[i:j])
             continue
         paired = min(j - i, n - k)
         for offset in range(paired):
-            line = _within(old[i + offset], new[k + offset])
-            found += [line] if line else [*_whole("gone", [old[i + offset]]), *_whole("new", [new[k + offset]])]
-        found += [*_whole("gone", old[i + paired : j]), *_whole("new", new[k + paired : n])]
+            line = _diff_phrases(old[i + offset], new[k + offset])
+            found += (
+                [line]
+                if line
+                else [*_mark_whole_lines("gone", [old[i + offset]]), *_mark_whole_lines("new", [new[k + offset]])]
+            )
+        found += [*_mark_whole_lines("gone", old[i + paired : j]), *_mark_whole_lines("new", new[k + paired : n])]
     return found

@@ -18,15 +18,19 @@ from mulin.engines.typeset import newspaper
 from mulin.engines.typeset.newspaper import Story
 
 HEADING = "# "  # begins a line that is a heading
-HEARD, CODED, LEAD = 7, 8, 10  # the first piece of the paper; from this weight on, and where it must be, a QR code
-HEADS = "heads"  # key of the piece that carries the check code
+SECTION_MIN_WEIGHT, QR_CODE_WEIGHT, LEAD_WEIGHT = (
+    7,
+    8,
+    10,
+)  # the first piece of the paper; from this weight on, and where it must be, a QR code
+CHECK_CODE_KEY = "heads"  # key of the piece that carries the check code
 CAPTION = 120
 PAGES = (1, 2, 4, 8)
 TITLE, DECK, BYLINE = 120, 120, 60
 
 
 @dataclass(frozen=True)
-class Shot:
+class PiecePhoto:
     """The photo of a newspaper piece: file, alternative text, caption, photographer and crop focus."""
 
     file: str
@@ -37,7 +41,7 @@ class Shot:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Copy:
+class ComposedPiece:
     """A newspaper piece ready for layout; `page` is 0 until it is placed."""
 
     key: str
@@ -50,7 +54,7 @@ class Copy:
     must: bool = False
     number: str = ""
     link: str = ""
-    photo: Shot | None = None
+    photo: PiecePhoto | None = None
     table: news.StoryTable | None = None
     page: int = 0
 
@@ -66,7 +70,7 @@ class Copy:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Edit:
+class PieceEdit:
     """An editor's changes to a newspaper piece; empty fields leave it as offered, `page` pins it."""
 
     title: str = ""
@@ -79,34 +83,36 @@ class Edit:
     no_photo: bool = False
 
 
-def paragraphs(text: str) -> tuple[str, ...]:
+def split_paragraphs(text: str) -> tuple[str, ...]:
     r"""Split typed text into stripped, non-empty paragraphs.
 
-    >>> paragraphs("灯亮了。\n\n# 后来\n 又灭了。")
+    >>> split_paragraphs("灯亮了。\n\n# 后来\n 又灭了。")
     ('灯亮了。', '# 后来', '又灭了。')
     """
     return tuple(line.strip() for line in text.splitlines() if line.strip())
 
 
-def caption(text: str, names: str) -> str:
+def format_photo_caption(text: str, names: str) -> str:
     """Format a photo's caption with the names of those shown; the description is shortened first.
 
-    >>> caption("灯亮了", "王桂芳、李志强")
+    >>> format_photo_caption("灯亮了", "王桂芳、李志强")
     '灯亮了（照片上：王桂芳、李志强）'
     """
     named = f"（照片上：{names}）" if names else ""
     return text[: CAPTION - len(named)] + named if len(named) <= CAPTION else named[: CAPTION - 2] + "…）"
 
 
-def composed(piece: news.Story, edit: Edit, *, byline: str = "", photo: Shot | None = None) -> Copy:
+def apply_piece_edit(
+    piece: news.Story, edit: PieceEdit, *, byline: str = "", photo: PiecePhoto | None = None
+) -> ComposedPiece:
     """Apply an editor's changes to an offered newspaper piece."""
-    return Copy(
+    return ComposedPiece(
         key=piece.key,
         section=piece.section,
         title=(edit.title or piece.title)[:TITLE],
         deck=(edit.deck or piece.deck)[:DECK],
         byline=byline[:BYLINE],
-        text=paragraphs(edit.text) or piece.text,
+        text=split_paragraphs(edit.text) or piece.text,
         weight=edit.weight or piece.weight,
         must=edit.must or piece.must,
         number=piece.number,
@@ -116,26 +122,31 @@ def composed(piece: news.Story, edit: Edit, *, byline: str = "", photo: Shot | N
     )
 
 
-def heard(pieces: Sequence[news.Story]) -> list[news.Story]:
+def boost_section_leaders(pieces: Sequence[news.Story]) -> list[news.Story]:
     """Raise the weight of each section's top two pieces, so that no section is crowded out.
 
     >>> letters = [news.Story(key=str(n), section="来信", title="谢谢", text=("好。",), weight=n) for n in (3, 5, 4)]
-    >>> [piece.weight for piece in heard(letters)]
+    >>> [piece.weight for piece in boost_section_leaders(letters)]
     [3, 7, 7]
     """
     sections: dict[str, list[news.Story]] = {}
     for piece in sorted(pieces, key=lambda piece: -piece.weight):
         sections.setdefault(piece.section, []).append(piece)
     first = {piece.key for rows in sections.values() for piece in rows[:2]}
-    return [replace(piece, weight=max(piece.weight, HEARD)) if piece.key in first else piece for piece in pieces]
+    return [
+        replace(piece, weight=max(piece.weight, SECTION_MIN_WEIGHT)) if piece.key in first else piece
+        for piece in pieces
+    ]
 
 
-def _wanted(edit: Edit) -> bool:
+def _is_wanted_by_editor(edit: PieceEdit) -> bool:
     """Return whether an editor required, pinned, weighted or rewrote a piece."""
     return bool(edit.must or edit.page or edit.weight or edit.text)
 
 
-def told_once(pieces: Sequence[news.Story], edits: Mapping[str, Edit]) -> tuple[list[news.Story], dict[str, str]]:
+def drop_duplicate_stories(
+    pieces: Sequence[news.Story], edits: Mapping[str, PieceEdit]
+) -> tuple[list[news.Story], dict[str, str]]:
     """Drop pieces that repeat a matter or meeting; also return the title that covers each dropped one.
 
     An article that quotes the number goes first, unless it is less than half as long: then it only mentions it. Of
@@ -144,16 +155,18 @@ def told_once(pieces: Sequence[news.Story], edits: Mapping[str, Edit]) -> tuple[
 
     >>> lamp = news.Story(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
     >>> story = news.Story(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
-    >>> kept, again = told_once([lamp, story], {})
+    >>> kept, again = drop_duplicate_stories([lamp, story], {})
     >>> [(piece.key, piece.weight) for piece in kept], again
     ([('article:9', 8)], {'matter:7': '灯亮了'})
     """
-    edit = {piece.key: edits.get(piece.key, Edit()) for piece in pieces}
+    edit = {piece.key: edits.get(piece.key, PieceEdit()) for piece in pieces}
     there = [piece for piece in pieces if not edit[piece.key].out]
     words = {piece.key: edit[piece.key].text or "".join(piece.text) for piece in there}
     articles = [piece for piece in there if piece.key.startswith("article:")]
     stories = [piece for piece in there if piece.key.startswith(("matter:", "meeting:"))]
-    stories.sort(key=lambda piece: (not _wanted(edit[piece.key]), -max(len(piece.about), 1), -piece.weight))
+    stories.sort(
+        key=lambda piece: (not _is_wanted_by_editor(edit[piece.key]), -max(len(piece.about), 1), -piece.weight)
+    )
     tellers: dict[str, news.Story] = {}
     again, weights = {}, {piece.key: piece.weight for piece in pieces}
     for piece in stories:
@@ -164,7 +177,7 @@ def told_once(pieces: Sequence[news.Story], edits: Mapping[str, Edit]) -> tuple[
             or next((one for one in long_enough if number in words[one.key] or piece.number in words[one.key]), None)
             for number in numbers
         ]
-        if (first := found[0]) and all(found) and not _wanted(edit[piece.key]):
+        if (first := found[0]) and all(found) and not _is_wanted_by_editor(edit[piece.key]):
             again[piece.key] = (edit[first.key].title or first.title).replace("\n", "")
             weights[first.key] = max(weights[first.key], piece.weight)
         else:
@@ -172,15 +185,15 @@ def told_once(pieces: Sequence[news.Story], edits: Mapping[str, Edit]) -> tuple[
     return [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in again], again
 
 
-def led(pieces: Sequence[Copy]) -> list[Copy]:
+def promote_lead_piece(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     """Choose the lead story, unless an editor did: the highest-weighted piece, favouring one with a photo."""
-    if not pieces or any(piece.weight >= LEAD for piece in pieces):
+    if not pieces or any(piece.weight >= LEAD_WEIGHT for piece in pieces):
         return list(pieces)
     first = max(pieces, key=lambda piece: (not piece.table, piece.weight + 2 * bool(piece.photo), len(piece.text)))
-    return [replace(piece, weight=LEAD) if piece is first else piece for piece in pieces]
+    return [replace(piece, weight=LEAD_WEIGHT) if piece is first else piece for piece in pieces]
 
 
-def as_story(piece: Copy, photos: Mapping[str, bytes], site: str) -> Story:
+def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], site: str) -> Story:
     """Convert a piece to the typesetter's `Story`, leaving out a photo whose file is gone.
 
     Raises
@@ -201,7 +214,7 @@ def as_story(piece: Copy, photos: Mapping[str, bytes], site: str) -> Story:
         priority=piece.weight,
         must=piece.must,
         number=piece.number,
-        link=site + piece.link if piece.link and (piece.must or piece.weight >= CODED) else "",
+        link=site + piece.link if piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT) else "",
         photo=newspaper.Photo(data=data, alt=shot.alt, caption=shot.caption, credit=shot.credit, focus=shot.focus)
         if shot and data
         else None,
@@ -211,27 +224,27 @@ def as_story(piece: Copy, photos: Mapping[str, bytes], site: str) -> Story:
     )
 
 
-def dump(pieces: Iterable[Copy]) -> str:
+def dump_pieces(pieces: Iterable[ComposedPiece]) -> str:
     """Serialise an issue's pieces as canonical JSON.
 
-    >>> piece = Copy(key="a", section="", title="灯亮了", text=("好。",), photo=Shot("f", "灯", "灯"))
-    >>> load(dump([piece])) == [piece]
+    >>> piece = ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=PiecePhoto("f", "灯", "灯"))
+    >>> load_pieces(dump_pieces([piece])) == [piece]
     True
     """
     return canon.dumps([asdict(piece) for piece in pieces])
 
 
-def _frozen(value: Any) -> Any:
-    return tuple(map(_frozen, value)) if isinstance(value, list) else value
+def _convert_lists_to_tuples(value: Any) -> Any:
+    return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
 
 
-def load(text: str) -> list[Copy]:
+def load_pieces(text: str) -> list[ComposedPiece]:
     """Parse stored JSON into an issue's pieces."""
     found = []
     for said in json.loads(text or "[]"):
-        plain = {name: _frozen(value) for name, value in said.items() if not isinstance(value, dict)}
-        for name, kind in (("photo", Shot), ("table", news.StoryTable)):
+        plain = {name: _convert_lists_to_tuples(value) for name, value in said.items() if not isinstance(value, dict)}
+        for name, kind in (("photo", PiecePhoto), ("table", news.StoryTable)):
             if isinstance(said[name], dict):
-                plain[name] = kind(**{field: _frozen(value) for field, value in said[name].items()})
-        found.append(Copy(**plain))
+                plain[name] = kind(**{field: _convert_lists_to_tuples(value) for field, value in said[name].items()})
+        found.append(ComposedPiece(**plain))
     return found

@@ -16,7 +16,7 @@ DRAFT, REVIEW, SCHEDULED, PUBLISHED, WITHDRAWN, DROPPED = (
     "withdrawn",
     "dropped",
 )
-STEPS: dict[str, dict[str, str]] = {
+TRANSITIONS: dict[str, dict[str, str]] = {
     "article_begun": {"": DRAFT},
     "article_sent": {DRAFT: REVIEW},
     "article_returned": {REVIEW: DRAFT, SCHEDULED: DRAFT},
@@ -27,24 +27,26 @@ STEPS: dict[str, dict[str, str]] = {
     "article_withdrawn": {PUBLISHED: WITHDRAWN},
     "article_dropped": {DRAFT: DROPPED, REVIEW: DROPPED},
 }
-BESIDE = frozenset({"article_photo", "article_masked", "article_reviewed", "redacted"})  # entries that change no state
+STATE_NEUTRAL_EVENTS = frozenset(
+    {"article_photo", "article_masked", "article_reviewed", "redacted"}
+)  # entries that change no state
 
 
-def step(state: str, verb: str) -> str:
+def compute_next_article_state(state: str, verb: str) -> str:
     """Return an article's state after an event, refusing a transition that is not allowed.
 
-    >>> step("draft", "article_sent"), step("published", "article_photo")
+    >>> compute_next_article_state("draft", "article_sent"), compute_next_article_state("published", "article_photo")
     ('review', 'published')
     """
-    if verb in BESIDE:
+    if verb in STATE_NEUTRAL_EVENTS:
         return state
-    require(state in STEPS[verb], _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
-    return STEPS[verb][state]
+    require(state in TRANSITIONS[verb], _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
+    return TRANSITIONS[verb][state]
 
 
-def fold(verbs: Iterable[str]) -> str:
+def replay_article_events(verbs: Iterable[str]) -> str:
     """Return an article's state after all its events."""
     state = ""
     for verb in verbs:
-        state = step(state, verb)
+        state = compute_next_article_state(state, verb)
     return state

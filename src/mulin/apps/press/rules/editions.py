@@ -6,20 +6,20 @@ import re
 from collections.abc import Sequence
 from datetime import date
 
-from mulin.apps.press.rules.composing import HEADS, Copy
+from mulin.apps.press.rules.composing import CHECK_CODE_KEY, ComposedPiece
 from mulin.core.news import ensure_full_stop
 from mulin.engines import typeset
 from mulin.engines.typeset.large_print import Heading, LargePrint, Paragraph
 
 DIGITS = "零一二三四五六七八九"
-CALLED = "零幺二三四五六七八九"  # as one reads a telephone number aloud
+PHONE_DIGITS = "零幺二三四五六七八九"  # as one reads a telephone number aloud
 NUMBER = re.compile(
     r"(?P<code>[A-Z]{2,}(?:-[0-9A-Z]+)+)|(?P<phone>\d{3,4}(?:[- ]\d{3,4}){1,3}|\d{7,}"
     r"|(?<=[打话线])(?:1[12]\d|12\d{3})(?![\d次个米]))"
     r"|(?<=\d)\.(?P<fraction>\d+)|(?P<year>\d{4})(?=年)|(?P<plain>\d+)"
 )
 HASH = re.compile(r"(?=[0-9a-f]*[a-f])[0-9a-f]{16}|(?:校验码|末尾是)\W*[0-9A-Z]{4}")
-WRITTEN = (  # how it is written, and how it is said
+SPEECH_REPLACEMENTS = (  # how it is written, and how it is said
     (r"https?://[!-~]+", "纸上印的网址"),
     (r"(?<![\d-])(\d{4})-(\d\d?)-(\d\d?)(?![\d-])", r"\1年\2月\3日"),
     (r"(:\d\d) ?[-–—~] ?(?=\d)", r"\1到"),
@@ -32,16 +32,16 @@ PACE = 200  # characters a minute over a loudspeaker
 UNITS = ("", "十", "百", "千")
 
 
-def counted(number: int) -> str:
+def spell_chinese_number(number: int) -> str:
     """Spell out an integer in Chinese words.
 
-    >>> [counted(n) for n in (0, 8, 10, 15, 105, 230, 2002, 48620)]
+    >>> [spell_chinese_number(n) for n in (0, 8, 10, 15, 105, 230, 2002, 48620)]
     ['零', '八', '十', '十五', '一百零五', '二百三十', '二千零二', '四万八千六百二十']
     """
     if number >= 10_000:
         high, low = divmod(number, 10_000)
         between = "零" if 0 < low < 1_000 else ""
-        return f"{counted(high)}万{between}{counted(low) if low else ''}"
+        return f"{spell_chinese_number(high)}万{between}{spell_chinese_number(low) if low else ''}"
     words, gap = "", False
     for place in range(3, -1, -1):
         digit = number // 10**place % 10
@@ -51,14 +51,14 @@ def counted(number: int) -> str:
     return (words.removeprefix("一") if words.startswith("一十") else words) or "零"
 
 
-def spoken(text: str) -> str:
+def format_for_speech(text: str) -> str:
     """Rewrite text for reading aloud: numbers in words, phone numbers by digit, no register numbers.
 
-    >>> spoken("10月9日，176次。打0571-8800 1234。")
+    >>> format_for_speech("10月9日，176次。打0571-8800 1234。")
     '十月九日，一百七十六次。打零五七幺、八八零零、幺二三四。'
-    >>> spoken("2026年，见GH-2026-000020-3。")
+    >>> format_for_speech("2026年，见GH-2026-000020-3。")
     '二零二六年，见报上的编号。'
-    >>> spoken("8:00-11:30，2次，12.25%，打110。")
+    >>> format_for_speech("8:00-11:30，2次，12.25%，打110。")
     '八点到十一点三十分，两次，百分之十二点二五，打幺幺零。'
     """
 
@@ -67,31 +67,37 @@ def spoken(text: str) -> str:
         if found["code"]:
             return "报上的编号"
         if found["phone"]:
-            return "、".join("".join(CALLED[int(digit)] for digit in part) for part in re.split("[- ]", said))
+            return "、".join("".join(PHONE_DIGITS[int(digit)] for digit in part) for part in re.split("[- ]", said))
         if found["fraction"]:
             return "点" + "".join(DIGITS[int(digit)] for digit in found["fraction"])
         if found["year"]:
             return "".join(DIGITS[int(digit)] for digit in said)
-        return counted(int(said)) if len(said) < 9 else "".join(DIGITS[int(digit)] for digit in said)
+        return spell_chinese_number(int(said)) if len(said) < 9 else "".join(DIGITS[int(digit)] for digit in said)
 
-    for written, said in WRITTEN:
+    for written, said in SPEECH_REPLACEMENTS:
         text = re.sub(written, said, text)
     return NUMBER.sub(word, text)
 
 
-def rows(piece: Copy) -> list[str]:
+def format_table_sentences(piece: ComposedPiece) -> list[str]:
     """Return the rows of a piece's table as sentences."""
     table = piece.table
     return [f"{name}：{'，'.join(rest)}。" for name, *rest in table.rows] if table else []
 
 
-def script(name: str, issue: int, day: date, pieces: Sequence[Copy]) -> str:
+def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece]) -> str:
     """Format an issue for a loudspeaker or speech synthesis, with pauses and timings but no check codes."""
-    parts = [f"各位邻居好。这里是{name}，第{counted(issue)}期，{spoken(f'{day.month}月{day.day}日')}。"]
-    for order, piece in enumerate((one for one in pieces if one.key != HEADS), 1):
-        words = [spoken(ensure_full_stop(text)) for _head, text in piece.blocks if not HASH.search(text)]
+    parts = [
+        f"各位邻居好。这里是{name}，第{spell_chinese_number(issue)}期，{format_for_speech(f'{day.month}月{day.day}日')}。"
+    ]
+    for order, piece in enumerate((one for one in pieces if one.key != CHECK_CODE_KEY), 1):
+        words = [format_for_speech(ensure_full_stop(text)) for _head, text in piece.blocks if not HASH.search(text)]
         told = "\n".join(
-            [spoken(ensure_full_stop(piece.heading.replace("？", "？ "))), *words, *map(spoken, rows(piece))]
+            [
+                format_for_speech(ensure_full_stop(piece.heading.replace("？", "？ "))),
+                *words,
+                *map(format_for_speech, format_table_sentences(piece)),
+            ]
         )
         seconds = max(10, 10 * round(6 * len(told) / PACE))
         parts.append(f"【{order}，约{seconds}秒】\n{told}\n（停一停）")
@@ -99,7 +105,7 @@ def script(name: str, issue: int, day: date, pieces: Sequence[Copy]) -> str:
     return "\n\n".join(parts) + "\n"
 
 
-def mail(name: str, issue: int, day: date, pieces: Sequence[Copy], *, link: str) -> str:
+def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, link: str) -> str:
     """Format an issue as plain text for e-mail, with a table of contents first."""
     head = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页上看：{link}"]
     listed = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
@@ -112,7 +118,7 @@ def mail(name: str, issue: int, day: date, pieces: Sequence[Copy], *, link: str)
                 piece.byline,
                 "",
                 *(text for _head, text in piece.blocks),
-                *rows(piece),
+                *format_table_sentences(piece),
             )
             if part or part == ""
         )
@@ -121,14 +127,16 @@ def mail(name: str, issue: int, day: date, pieces: Sequence[Copy], *, link: str)
     return "\n\n".join(["\n".join(head), listed, *told]) + "\n"
 
 
-def large(name: str, issue: int, day: date, pieces: Sequence[Copy], *, phone: str, publisher: str) -> LargePrint:
+def build_large_print_text(
+    name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, phone: str, publisher: str
+) -> LargePrint:
     """Build the content of an issue's large-print edition, with a table of contents first."""
     blocks: list[Heading | Paragraph] = [Heading("这一期有")]
     blocks += [Paragraph(f"{order}. {piece.heading}") for order, piece in enumerate(pieces, 1)]
     for order, piece in enumerate(pieces, 1):
         blocks.append(Heading(f"{order}. {piece.heading}"[:120]))
         blocks += [Heading(text[:120]) if head else Paragraph(text) for head, text in piece.blocks]
-        blocks += [Paragraph(row) for row in rows(piece)]
+        blocks += [Paragraph(row) for row in format_table_sentences(piece)]
     return typeset.LargePrint(
         title=f"{name}第 {issue} 期", blocks=blocks, community=publisher, phone=phone, printed=day
     )

@@ -6,25 +6,25 @@ from collections.abc import Collection
 from dataclasses import fields, is_dataclass, replace
 from typing import Any, TypeVar, cast
 
-SOMEBODY = "某某"  # no longer than the names it replaces, so the text still fits its field and its page
-WORDED = frozenset({"title", "deck", "byline", "text", "by", "items", "rows", "photo", "alt", "caption", "credit"})
+NAME_PLACEHOLDER = "某某"  # no longer than the names it replaces, so the text still fits its field and its page
+TEXT_FIELDS = frozenset({"title", "deck", "byline", "text", "by", "items", "rows", "photo", "alt", "caption", "credit"})
 Value = TypeVar("Value")
 
 
-def masked(value: Value, names: Collection[str]) -> Value:
+def mask_names(value: Value, names: Collection[str]) -> Value:
     """Replace names with a placeholder in a string, an article block, a piece or a tuple of them.
 
-    >>> masked(("王桂芳说好。", "灯亮了。"), ["王桂芳"])
+    >>> mask_names(("王桂芳说好。", "灯亮了。"), ["王桂芳"])
     ('某某说好。', '灯亮了。')
     """
     found: Any = value
     if isinstance(value, str):
         # Longest first, so that a name contained in another does not leave part of the longer one behind.
         for name in sorted(names, key=len, reverse=True):
-            found = found.replace(name, SOMEBODY) if len(name) >= len(SOMEBODY) else found
+            found = found.replace(name, NAME_PLACEHOLDER) if len(name) >= len(NAME_PLACEHOLDER) else found
     elif isinstance(value, tuple):
-        found = tuple(masked(one, names) for one in value)
+        found = tuple(mask_names(one, names) for one in value)
     elif is_dataclass(value):
-        worded = [field.name for field in fields(value) if field.name in WORDED]
-        found = replace(found, **{name: masked(getattr(value, name), names) for name in worded})
+        worded = [field.name for field in fields(value) if field.name in TEXT_FIELDS]
+        found = replace(found, **{name: mask_names(getattr(value, name), names) for name in worded})
     return cast("Value", found)

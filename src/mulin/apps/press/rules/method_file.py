@@ -13,17 +13,17 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.press.rules.methods import FIGURES, Card, faults, read
+from mulin.apps.press.rules.methods import FIGURES, MethodCard, list_card_errors, parse_method_card
 from mulin.core.refusals import Refusal, require
 
 FORMAT, VERSION = "mulin.method", 1
-LARGEST, MOST, LONGEST = 512 * 1024, 20, 120  # bytes of a file, cards in it, characters of a name
-TOLD = 6  # faults that are named at once
+MAX_FILE_BYTES, MAX_CARDS, MAX_NAME_LENGTH = 512 * 1024, 20, 120  # bytes of a file, cards in it, characters of a name
+MAX_REPORTED_ERRORS = 6  # faults that are named at once
 _TEXTS = ("title", "problem", "people", "cost", "result", "why")
 
 
 @dataclass(frozen=True)
-class Figure:
+class ExportedFigure:
     """The value of a live figure when a method was exported."""
 
     key: str
@@ -33,16 +33,16 @@ class Figure:
 
 
 @dataclass(frozen=True)
-class Sent:
+class ExportedMethod:
     """A working method in an exchange file; `uuid` is global and `came_from` is its original's UUID."""
 
     uuid: str
     revision: int
     came_from: str
     home: str
-    card: Card
-    copied: Card | None = None
-    figures: tuple[Figure, ...] = ()
+    card: MethodCard
+    copied: MethodCard | None = None
+    figures: tuple[ExportedFigure, ...] = ()
 
     def plain(self) -> dict[str, Any]:
         """Return the method as the dictionary written to the file."""
@@ -57,25 +57,27 @@ class Sent:
         }
 
 
-def write(cards: Sequence[Sent], *, made: date) -> bytes:
+def dump_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
     """Serialise a working method, then its ancestors, as readable JSON with a check code."""
     body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.plain() for one in cards]}
     whole = body | {"code": canon.code(canon.dumps(body))}
     return (json.dumps(whole, ensure_ascii=False, indent=1) + "\n").encode()
 
 
-def opened(data: bytes) -> list[Sent]:
+def parse_method_file(data: bytes) -> list[ExportedMethod]:
     """Validate an exchange file and return its working methods, the exported one first."""
-    whole = _loaded(data)
-    found = list(_wrong(whole["cards"]))
+    whole = _load_checked_json(data)
+    found = list(_list_file_errors(whole["cards"]))
     if found:
-        more = _("还有 %(n)s 处。") % {"n": len(found) - TOLD} if len(found) > TOLD else ""
-        raise Refusal(" ".join([_("这个文件不能用，什么也没有存。"), *found[:TOLD], more]).strip())
-    return [_sent(row) for row in whole["cards"]]
+        more = (
+            _("还有 %(n)s 处。") % {"n": len(found) - MAX_REPORTED_ERRORS} if len(found) > MAX_REPORTED_ERRORS else ""
+        )
+        raise Refusal(" ".join([_("这个文件不能用，什么也没有存。"), *found[:MAX_REPORTED_ERRORS], more]).strip())
+    return [_parse_exported_method(row) for row in whole["cards"]]
 
 
-def _loaded(data: bytes) -> dict[str, Any]:
-    require(len(data) <= LARGEST, _("文件太大了，不像是一张工作法。"))
+def _load_checked_json(data: bytes) -> dict[str, Any]:
+    require(len(data) <= MAX_FILE_BYTES, _("文件太大了，不像是一张工作法。"))
     try:
         whole = json.loads(data.decode("utf-8-sig"))
     except (ValueError, RecursionError) as error:
@@ -91,16 +93,16 @@ def _loaded(data: bytes) -> dict[str, Any]:
     except (canon.NotCanonical, RecursionError):
         fits = False
     require(fits, _("这个文件在路上坏了，或者被人改过。请对方再发一次。"))
-    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MOST, _("这个文件里没有工作法。"))
+    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MAX_CARDS, _("这个文件里没有工作法。"))
     return dict(whole)
 
 
-def _wrong(rows: Sequence[Any]) -> Iterator[str]:
+def _list_file_errors(rows: Sequence[Any]) -> Iterator[str]:
     """Yield the errors in a file's methods, each with the method's position."""
     for number, row in enumerate(rows, 1):
-        said = list(_wrong_row(row))
+        said = list(_list_row_errors(row))
         yield from (_("第 %(n)s 张：%(what)s") % {"n": number, "what": what} for what in said)
-        if said and not _has_names(row):
+        if said and not _has_uuid_fields(row):
             return
     names = [row["uuid"] for row in rows]
     if len(set(names)) < len(names):
@@ -109,23 +111,23 @@ def _wrong(rows: Sequence[Any]) -> Iterator[str]:
         yield _("从哪里学来的对不上。")
 
 
-def _has_names(row: Any) -> bool:
+def _has_uuid_fields(row: Any) -> bool:
     return isinstance(row, dict) and isinstance(row.get("uuid"), str) and isinstance(row.get("came_from"), str)
 
 
-def _wrong_row(row: Any) -> Iterator[str]:
-    if not _has_names(row) or not _is_uuid(row["uuid"]):
+def _list_row_errors(row: Any) -> Iterator[str]:
+    if not _has_uuid_fields(row) or not _is_uuid(row["uuid"]):
         yield _("没有编号。")
         return
     revision, home = row.get("revision"), row.get("home")
     if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision < 2**15:
         yield _("不知道是第几稿。")
-    if not isinstance(home, str) or not 0 < len(home) <= LONGEST:
+    if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:
         yield _("没有写是哪里的。")
     copied = row.get("copied")
     for card in [row.get("card")] + ([copied] if copied is not None else []):
-        yield from faults(read(card)) if _is_card(card) else [_("缺了几栏。")]
-    if not _are_figures(row.get("figures")):
+        yield from list_card_errors(parse_method_card(card)) if _is_card(card) else [_("缺了几栏。")]
+    if not _is_figure_list(row.get("figures")):
         yield _("数字看不懂。")
 
 
@@ -140,39 +142,39 @@ def _is_card(card: Any) -> bool:
     return (
         isinstance(card, Mapping)
         and all(isinstance(card.get(name), str) for name in _TEXTS)
-        and all(_are_texts(card.get(name)) for name in ("steps", "figures"))
+        and all(_is_string_list(card.get(name)) for name in ("steps", "figures"))
     )
 
 
-def _are_texts(texts: Any) -> bool:
+def _is_string_list(texts: Any) -> bool:
     return isinstance(texts, list) and all(isinstance(text, str) for text in texts)
 
 
-def _are_figures(figures: Any) -> bool:
+def _is_figure_list(figures: Any) -> bool:
     names = {"key", "name", "value", "day"}
     return (
         isinstance(figures, list)
         and len(figures) <= FIGURES
-        and all(isinstance(one, dict) and set(one) == names and _are_texts(list(one.values())) for one in figures)
-        and all(len(text) <= LONGEST for one in figures for text in one.values())
-        and all(_is_day(one["day"]) for one in figures)
+        and all(isinstance(one, dict) and set(one) == names and _is_string_list(list(one.values())) for one in figures)
+        and all(len(text) <= MAX_NAME_LENGTH for one in figures for text in one.values())
+        and all(_is_iso_date(one["day"]) for one in figures)
     )
 
 
-def _is_day(text: str) -> bool:
+def _is_iso_date(text: str) -> bool:
     try:
         return date.fromisoformat(text).isoformat() == text
     except ValueError:
         return False
 
 
-def _sent(row: Mapping[str, Any]) -> Sent:
-    return Sent(
+def _parse_exported_method(row: Mapping[str, Any]) -> ExportedMethod:
+    return ExportedMethod(
         uuid=row["uuid"],
         revision=row["revision"],
         came_from=row["came_from"],
         home=row["home"],
-        card=read(row["card"]),
-        copied=read(row["copied"]) if row["copied"] else None,
-        figures=tuple(Figure(**one) for one in row["figures"]),
+        card=parse_method_card(row["card"]),
+        copied=parse_method_card(row["copied"]) if row["copied"] else None,
+        figures=tuple(ExportedFigure(**one) for one in row["figures"]),
     )

@@ -28,12 +28,12 @@ PARTS: dict[str, tuple[str | Promise, int]] = {  # what it is called, and its lo
     "result": (gettext_lazy("做成了什么"), 600),
     "why": (gettext_lazy("为什么改"), 600),
 }
-NEEDED = ("title", "problem", "people", "cost", "result")
+REQUIRED_PARTS = ("title", "problem", "people", "cost", "result")
 STEP, STEPS, FIGURES = 200, 12, 6  # the longest step, how many steps, how many figures
 
 
 @dataclass(frozen=True)
-class Card:
+class MethodCard:
     """The content of a working method; `figures` are keys of live figures, `why` is for copies only."""
 
     title: str
@@ -50,25 +50,25 @@ class Card:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
-def read(plain: Mapping[str, Any]) -> Card:
+def parse_method_card(plain: Mapping[str, Any]) -> MethodCard:
     """Build a method's card from its stored dictionary.
 
-    >>> card = Card("三会", "没有人听", ("谈", "议", "评"), "书记", "不花钱", "办成了")
-    >>> read(card.plain()) == card
+    >>> card = MethodCard("三会", "没有人听", ("谈", "议", "评"), "书记", "不花钱", "办成了")
+    >>> parse_method_card(card.plain()) == card
     True
     """
-    names = {field.name for field in fields(Card)}
+    names = {field.name for field in fields(MethodCard)}
     found: dict[str, Any] = {
         name: tuple(value) if isinstance(value, list) else value for name, value in plain.items() if name in names
     }
-    return Card(**found)
+    return MethodCard(**found)
 
 
-def faults(card: Card) -> Iterator[str]:
+def list_card_errors(card: MethodCard) -> Iterator[str]:
     """Yield a sentence for each validation error in a method's card."""
     for name, (title, longest) in PARTS.items():
         text = getattr(card, name)
-        if name in NEEDED and not text.strip():
+        if name in REQUIRED_PARTS and not text.strip():
             yield _("“%(part)s”还空着。") % {"part": title}
         if len(text) > longest:
             yield _("“%(part)s”太长了，最多 %(most)s 个字。") % {"part": title, "most": longest}
@@ -83,12 +83,12 @@ def faults(card: Card) -> Iterator[str]:
         yield _("数字最多选 %(most)s 个，每个一次。") % {"most": FIGURES}
 
 
-def check(card: Card) -> None:
-    found = list(faults(card))
+def require_valid_card(card: MethodCard) -> None:
+    found = list(list_card_errors(card))
     require(not found, " ".join(found))
 
 
-_AFTER = {
+_TRANSITIONS = {
     "method_written": {"": DRAFT},
     "method_copied": {"": DRAFT},
     "method_brought": {"": SHOWN, SHOWN: SHOWN},
@@ -97,17 +97,17 @@ _AFTER = {
 }
 
 
-def step(state: str, verb: str) -> str:
+def compute_next_method_state(state: str, verb: str) -> str:
     """Return a working method's state after an event, refusing a transition that is not allowed.
 
-    >>> step("", "method_written"), step("draft", "method_shown"), step("shown", "method_withdrawn")
+    >>> compute_next_method_state("", "method_written"), compute_next_method_state("draft", "method_shown"), compute_next_method_state("shown", "method_withdrawn")
     ('draft', 'shown', 'withdrawn')
     """
-    require(state in _AFTER[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
-    return _AFTER[verb][state]
+    require(state in _TRANSITIONS[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
+    return _TRANSITIONS[verb][state]
 
 
-class Beside(NamedTuple):
+class ComparisonRow(NamedTuple):
     """One step or requirement of a method beside that of its copy; empty where one has none."""
 
     title: str
@@ -120,30 +120,32 @@ class Beside(NamedTuple):
         return self.before == self.after
 
 
-def _steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[Beside]:
+def _pair_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[ComparisonRow]:
     """Pair a copy's steps with the original's, labelled by the new number or, if removed, the old."""
     for _what, begin, end, start, stop in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         for before, after in zip_longest(range(begin, end), range(start, stop)):
             title = _("第 %(n)s 步") % {"n": after + 1} if after is not None else _("原第 %(n)s 步") % {"n": before + 1}
-            yield Beside(title, "" if before is None else old[before], "" if after is None else new[after])
+            yield ComparisonRow(title, "" if before is None else old[before], "" if after is None else new[after])
 
 
-def compare(original: Card, copy: Card) -> list[Beside]:
+def compare_method_cards(original: MethodCard, copy: MethodCard) -> list[ComparisonRow]:
     """Compare the steps, people and cost of a method and its copy; the other parts are always local.
 
-    >>> first = Card("三会", "没有人听", ("贴通知", "谈", "评"), "书记", "不花钱", "办成了")
-    >>> second = Card("三会", "没有人听", ("贴通知", "上门请", "谈"), "书记", "茶水", "办成了")
-    >>> [tuple(one) for one in compare(first, second) if not one.same]
+    >>> first = MethodCard("三会", "没有人听", ("贴通知", "谈", "评"), "书记", "不花钱", "办成了")
+    >>> second = MethodCard("三会", "没有人听", ("贴通知", "上门请", "谈"), "书记", "茶水", "办成了")
+    >>> [tuple(one) for one in compare_method_cards(first, second) if not one.same]
     [('第 2 步', '', '上门请'), ('原第 3 步', '评', ''), ('花多少钱和时间', '不花钱', '茶水')]
     """
-    takes = [Beside(str(PARTS[name][0]), getattr(original, name), getattr(copy, name)) for name in ("people", "cost")]
-    return [*_steps(original.steps, copy.steps), *takes]
+    takes = [
+        ComparisonRow(str(PARTS[name][0]), getattr(original, name), getattr(copy, name)) for name in ("people", "cost")
+    ]
+    return [*_pair_steps(original.steps, copy.steps), *takes]
 
 
-def line(of: str, came_from: Mapping[str, str]) -> list[str]:
+def list_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
     """Return a method's chain of originals, the earliest first and the method itself last.
 
-    >>> line("c", {"a": "", "b": "a", "c": "b"})
+    >>> list_method_ancestry("c", {"a": "", "b": "a", "c": "b"})
     ['a', 'b', 'c']
     """
     found = [of]
@@ -152,10 +154,10 @@ def line(of: str, came_from: Mapping[str, str]) -> list[str]:
     return found
 
 
-def tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
+def flatten_copy_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
     """Return each method's key with its depth, each after its original, otherwise in the order given.
 
-    >>> tree({"a": "", "b": "", "c": "a", "d": "c"})
+    >>> flatten_copy_tree({"a": "", "b": "", "c": "a", "d": "c"})
     [(0, 'a'), (1, 'c'), (2, 'd'), (0, 'b')]
     """
     below: dict[str, list[str]] = {}

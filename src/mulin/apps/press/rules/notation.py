@@ -21,7 +21,7 @@ from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.rules.blocks import Block, Count, Facts, Heading, Paragraph, Picture, Points, Quote
+from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
 from mulin.core import typed
 from mulin.core.refusals import Refusal
 
@@ -31,11 +31,11 @@ PHOTO = re.compile(r"照片\s*(\d{1,3})")
 DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # finds one; `typed` reads it
 HEADING, QUOTE, FIGURE, SAID_BY = "小标题", "引语", "数字", "——"
 FIRST_YEAR, LAST_YEAR = 2000, 2100
-SHORT = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so
+MAX_FACT_LENGTH = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so
 
 
 @dataclass(frozen=True)
-class Known:
+class MarkupVocabulary:
     """The names article markup may use: figures by title, places by name, and the default place."""
 
     figures: Mapping[str, str]
@@ -43,15 +43,15 @@ class Known:
     here: str
 
 
-def _days(text: str) -> list[date]:
+def _parse_dates(text: str) -> list[date]:
     try:
         return [typed.parse_typed_date(written) for written in DAY.findall(text)]
     except Refusal:
         return []
 
 
-def _figure(text: str, known: Known) -> Count:
-    days = _days(text)
+def _parse_figure_block(text: str, known: MarkupVocabulary) -> LiveFigure:
+    days = _parse_dates(text)
     named = max((title for title in known.figures if title in text), key=len, default="")
     if not named:
         raise Refusal(
@@ -62,10 +62,10 @@ def _figure(text: str, known: Known) -> Count:
         raise Refusal(_("“%(text)s”要写明从哪天到哪天，像 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
     where = max((name for name in known.places if name in text.replace(named, "")), key=len, default="")
     since, until = (day.isoformat() for day in days)
-    return Count(known.figures[named], known.places.get(where, known.here), since, until)
+    return LiveFigure(known.figures[named], known.places.get(where, known.here), since, until)
 
 
-def _line(line: str, known: Known) -> Block:
+def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
     marked = MARKED.fullmatch(line)
     if marked is None:
         point = POINT.fullmatch(line)
@@ -75,16 +75,16 @@ def _line(line: str, known: Known) -> Block:
     if photo:
         return Picture(int(photo[1]), text)
     if mark == FIGURE:
-        return _figure(text, known)
+        return _parse_figure_block(text, known)
     if mark == HEADING or not text:
         return Heading(text or mark)
     if mark == QUOTE:
         said, _dash, by = text.rpartition(SAID_BY)
         return Quote(said.strip(), by.strip()) if said.strip() and by.strip() else Quote(text)
-    return Facts(((mark, text),)) if len(text) <= SHORT else Paragraph(line)
+    return Facts(((mark, text),)) if len(text) <= MAX_FACT_LENGTH else Paragraph(line)
 
 
-def _joined(blocks: Iterable[Block]) -> Iterator[Block]:
+def _merge_adjacent_lists(blocks: Iterable[Block]) -> Iterator[Block]:
     """Merge consecutive bullet points, and consecutive facts, into one block each."""
     last: Block | None = None
     for block in blocks:
@@ -101,17 +101,17 @@ def _joined(blocks: Iterable[Block]) -> Iterator[Block]:
         yield last
 
 
-def read(text: str, known: Known) -> tuple[Block, ...]:
+def parse_article_markup(text: str, known: MarkupVocabulary) -> tuple[Block, ...]:
     r"""Parse the editor's markup into article blocks.
 
-    >>> read("　　灯亮了。\n\n· 一\n· 二\n【时间】周三", Known({}, {}, ""))
+    >>> parse_article_markup("　　灯亮了。\n\n· 一\n· 二\n【时间】周三", MarkupVocabulary({}, {}, ""))
     (Paragraph(text='灯亮了。'), Points(items=('一', '二')), Facts(rows=(('时间', '周三'),)))
     """
     lines = (line.strip() for line in text.splitlines())
-    return tuple(_joined(_line(line, known) for line in lines if line))
+    return tuple(_merge_adjacent_lists(_parse_markup_line(line, known) for line in lines if line))
 
 
-def _written(block: Block, known: Known) -> Iterator[str]:
+def _format_block_markup(block: Block, known: MarkupVocabulary) -> Iterator[str]:
     match block:
         case Paragraph(text):
             yield text
@@ -125,16 +125,16 @@ def _written(block: Block, known: Known) -> Iterator[str]:
             yield f"【照片{photo}】{caption}"
         case Facts(rows):
             yield from (f"【{name}】{value}" for name, value in rows)
-        case Count(key, place, since, until):
+        case LiveFigure(key, place, since, until):
             figure = next((title for title, one in known.figures.items() if one == key), key)
             where = next((name for name, path in known.places.items() if path == place), "")
             yield f"【{FIGURE}】{figure}，{where + '，' if where else ''}{since} 到 {until}"
 
 
-def write(blocks: Iterable[Block], known: Known) -> str:
+def format_article_markup(blocks: Iterable[Block], known: MarkupVocabulary) -> str:
     r"""Format article blocks as the editor's markup.
 
-    >>> write([Heading("谁去的"), Quote("灯亮了。", "王奶奶")], Known({}, {}, ""))
+    >>> format_article_markup([Heading("谁去的"), Quote("灯亮了。", "王奶奶")], MarkupVocabulary({}, {}, ""))
     '【小标题】谁去的\n【引语】灯亮了。——王奶奶'
     """
-    return "\n".join(line for block in blocks for line in _written(block, known))
+    return "\n".join(line for block in blocks for line in _format_block_markup(block, known))

@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import laws
 from mulin.core.laws import Provision
 
-SAMPLE, RENEWAL = timedelta(days=10), timedelta(days=30)
-RESERVED = re.compile(r"[报報刊](?:$|[\W\d纸社])|杂志|记者|期刊|刊号")
-OWN_NAME = re.compile("本报(?![告名销到警])|本刊")
+SAMPLE_COPY_DEADLINE, RENEWAL_LEAD_TIME = timedelta(days=10), timedelta(days=30)
+RESERVED_NAME_PATTERN = re.compile(r"[报報刊](?:$|[\W\d纸社])|杂志|记者|期刊|刊号")
+SELF_REFERENCE_PATTERN = re.compile("本报(?![告名销到警])|本刊")
 SERIAL = re.compile(r"CN ?\d{2}-\d{4}(/\S+)?")
 PROVISIONS = (
     Provision(_("介绍本单位基本情况的宣传资料，不用准印证。"), laws.INTERNAL_PUBLICATIONS, (9,)),
@@ -28,15 +28,15 @@ PROVISIONS = (
 )
 
 
-def reserved(name: str) -> bool:
+def is_reserved_newspaper_name(name: str) -> bool:
     """Return whether only a registered newspaper may use a name.
 
-    >>> [reserved(name) for name in ("桂花报", "《桂花周刊》", "桂花通讯", "报春花")]
+    >>> [is_reserved_newspaper_name(name) for name in ("桂花报", "《桂花周刊》", "桂花通讯", "报春花")]
     [True, True, False, False]
     """
-    return bool(RESERVED.search(name))
+    return bool(RESERVED_NAME_PATTERN.search(name))
 
 
-def within_a_year(first: date, last: date) -> bool:
+def is_within_one_year(first: date, last: date) -> bool:
     """Return whether `last` lies between `first` and the same day of the following year."""
     return first <= last and (last.year - 1, last.month, last.day) <= (first.year, first.month, first.day)

@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 from mulin import canon
 
 HEADINGS = (0, 45, 90, 135, 180, 225, 270, 315)
-MOST = 7  # lines of a post
-FAR_MIN = 20  # nobody is sent farther on foot
+MAX_ARROWS = 7  # lines of a post
+MAX_WALK_MINUTES = 20  # nobody is sent farther on foot
 
 
 @dataclass(frozen=True)
@@ -31,21 +31,21 @@ class Arrow:
     step_free: str = ""
 
 
-def dump(arrows: Sequence[Arrow]) -> str:
+def dump_arrows(arrows: Sequence[Arrow]) -> str:
     """Serialise a sign's arrows as canonical JSON.
 
-    >>> load(dump([Arrow("f", "bus", "车站", "", 90, 3)]))[0].turn
+    >>> load_arrows(dump_arrows([Arrow("f", "bus", "车站", "", 90, 3)]))[0].turn
     90
     """
     return canon.dumps([asdict(arrow) for arrow in arrows])
 
 
-def load(text: str) -> tuple[Arrow, ...]:
+def load_arrows(text: str) -> tuple[Arrow, ...]:
     """Parse stored JSON into a sign's arrows."""
     return tuple(Arrow(**raw) for raw in json.loads(text))
 
 
-def wrong(printed: Sequence[Arrow], now: Sequence[Arrow]) -> list[str]:
+def describe_outdated_arrows(printed: Sequence[Arrow], now: Sequence[Arrow]) -> list[str]:
     """Return a sentence for each arrow that is no longer right, and for each newly reachable place.
 
     Parameters
@@ -67,11 +67,11 @@ def wrong(printed: Sequence[Arrow], now: Sequence[Arrow]) -> list[str]:
         elif new.name != old.name:
             said.append(_("%(name)s改叫%(new)s了") % {**names, "new": new.name})
         else:
-            said += _changed(old, new)
+            said += _describe_arrow_changes(old, new)
     return said + [_("现在还走得到%(name)s") % {"name": new.name} for new in today.values()]
 
 
-def _changed(old: Arrow, new: Arrow) -> list[str]:
+def _describe_arrow_changes(old: Arrow, new: Arrow) -> list[str]:
     names = {"name": old.name, "old": old.minutes, "new": new.minutes}
     said = []
     if new.minutes != old.minutes:

@@ -17,8 +17,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Kind, State
 from mulin.apps.press.queries import reading
-from mulin.apps.press.queries.articles import published
-from mulin.apps.press.rules.blocks import Picture, words
+from mulin.apps.press.queries.articles import list_published_articles
+from mulin.apps.press.rules.blocks import Picture, list_text_lines
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
@@ -30,53 +30,57 @@ from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import name_of
 
-ROWS, FED, GONE = 10, 30, 410  # ten: one in large, and rows of three
+ROWS, FEED_LENGTH, GONE = 10, 30, 410  # ten: one in large, and rows of three
 NOTICES = 5
-TOLD = (Kind.STORY, Kind.LETTER, Kind.PRAISE)
+STORY_KINDS = (Kind.STORY, Kind.LETTER, Kind.PRAISE)
 SENTENCE = re.compile(r".{1,60}?[。！？]")
-RARE = 0x20000  # from here on many telephones have no picture of a character
+FIRST_RARE_CODE_POINT = 0x20000  # from here on many telephones have no picture of a character
 
 
-def _narrowed(request: Request) -> dict[str, Any]:
+def _parse_list_filters(request: Request) -> dict[str, Any]:
     """Return the place and kind of article that the query string asks for."""
     place, kind = clean_public_place_path(request.GET.get("place", "")), request.GET.get("kind", "")
     kind = kind if kind in Kind.values else ""
-    return {"place": place, "kind": kind, "where": get_community_title(place) if _known(place) else ""}
+    return {"place": place, "kind": kind, "where": get_community_title(place) if _require_known_place(place) else ""}
 
 
-def _known(place: str) -> bool:
+def _require_known_place(place: str) -> bool:
     if place and not Place.objects.filter(path=place).exists():
         raise Http404
     return bool(place)
 
 
-def summary(article: Article) -> str:
+def summarize_article(article: Article) -> str:
     """Return an article's teaser for lists: its subtitle, or else the start of its text."""
-    said = " ".join(words(article.parts))
+    said = " ".join(list_text_lines(article.parts))
     first = SENTENCE.match(said)
     return article.deck or (first[0] if first else Truncator(said).chars(60))
 
 
-def rare(said: Iterable[str]) -> list[tuple[str, str]]:
+def list_rare_characters(said: Iterable[str]) -> list[tuple[str, str]]:
     """Return the characters that many phones cannot display, each with a name to look it up by."""
     return [
         (char, name_of(char))
         for char in dict.fromkeys("".join(said))
-        if ord(char) >= RARE or "\ue000" <= char <= "\uf8ff"
+        if ord(char) >= FIRST_RARE_CODE_POINT or "\ue000" <= char <= "\uf8ff"
     ]
 
 
 @declare_page_access(everybody=True)
-def articles(request: Request) -> HttpResponse:
+def list_public_articles(request: Request) -> HttpResponse:
     """List a place's published articles, newest first, beside its current notices."""
-    asked, now, section = _narrowed(request), timezone.now(), request.GET.get("section", "")[:12]
-    rows = published(asked["place"], now, kinds=[asked["kind"]] if asked["kind"] else TOLD, above=True)
-    sections = reading.sections(rows)
+    asked, now, section = _parse_list_filters(request), timezone.now(), request.GET.get("section", "")[:12]
+    rows = list_published_articles(
+        asked["place"], now, kinds=[asked["kind"]] if asked["kind"] else STORY_KINDS, above=True
+    )
+    sections = reading.list_top_sections(rows)
     shown = Paginator(rows.filter(section=section) if section else rows, ROWS).get_page(request.GET.get("page"))
-    photos = reading.first_photos(list(shown))
-    told = [(row, summary(row), photos.get(row.pk)) for row in shown]
+    photos = reading.get_first_photos(list(shown))
+    told = [(row, summarize_article(row), photos.get(row.pk)) for row in shown]
     pinned = (
-        published(asked["place"], now, kinds=[Kind.NOTICE], above=True) if shown.number == 1 and not section else ()
+        list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
+        if shown.number == 1 and not section
+        else ()
     )
     context = {
         **asked,
@@ -93,15 +97,17 @@ def articles(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def board(request: Request) -> HttpResponse:
+def show_notice_board(request: Request) -> HttpResponse:
     """Show the notice board (公告栏): today's valid notices in full, for reading and printing."""
-    asked, now = _narrowed(request), timezone.now()
-    rows = published(asked["place"], now, kinds=[Kind.NOTICE], above=True)
+    asked, now = _parse_list_filters(request), timezone.now()
+    rows = list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {
         **asked,
         "page": shown,
-        "rows": [(row, [part for part in reading.plain(row) if part.kind != "figure"]) for row in shown],
+        "rows": [
+            (row, [part for part in reading.build_text_only_blocks(row) if part.kind != "figure"]) for row in shown
+        ],
         "communities": list_communities(),
         "day": find_latest_sealed_day(),
         "now": now,
@@ -109,39 +115,39 @@ def board(request: Request) -> HttpResponse:
     return render(request, "press/board.html", context)
 
 
-def _of(request: Request, number: str) -> Article:
+def _get_public_article_or_404(request: Request, number: str) -> Article:
     rows = Article.objects.select_related("thread", "place")
     return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
-def article(request: Request, number: str) -> HttpResponse:
+def show_article(request: Request, number: str) -> HttpResponse:
     """Show a published article, or only the reason if it was withdrawn."""
-    row, now = _of(request, number), timezone.now()
+    row, now = _get_public_article_or_404(request, number), timezone.now()
     if row.state == State.WITHDRAWN:
         return render(request, "press/withdrawn.html", {"article": row}, status=GONE)
-    shown = reading.parts(row)
+    shown = reading.build_display_blocks(row)
     context = {
         "article": row,
         "parts": shown,
-        "corrections": reading.corrections(row),
+        "corrections": reading.list_article_corrections(row),
         "expired": row.expire_at and row.expire_at <= now,
-        "rare": rare([row.title, row.deck, row.byline, *words(row.parts)]),
-        "more": reading.beside(row, now),
-        "summary": summary(row),
+        "rare": list_rare_characters([row.title, row.deck, row.byline, *list_text_lines(row.parts)]),
+        "more": reading.list_related_articles(row, now),
+        "summary": summarize_article(row),
         "photo": next((part.photo for part in shown if part.photo), None),
     }
     return render(request, "press/article.html", context)
 
 
 @declare_page_access(everybody=True)
-def wall(request: Request, number: str) -> HttpResponse:
+def download_article_poster(request: Request, number: str) -> HttpResponse:
     """Serve an article as a PDF to post on a wall, with the register's latest check code."""
-    row = _of(request, number)
+    row = _get_public_article_or_404(request, number)
     if row.state == State.WITHDRAWN or row.publish_at is None:
         raise Http404
     day = find_latest_sealed_day()
-    said = [text for block in row.parts if not isinstance(block, Picture) for text in words([block])]
+    said = [text for block in row.parts if not isinstance(block, Picture) for text in list_text_lines([block])]
     piece = typeset.Notice(
         community=row.place.title,
         title=row.title,
@@ -158,11 +164,11 @@ def wall(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def feed(request: Request) -> HttpResponse:
+def serve_article_feed(request: Request) -> HttpResponse:
     """Serve the latest articles of the sub-district or one community as an Atom feed."""
-    asked = _narrowed(request)
+    asked = _parse_list_filters(request)
     kinds = [asked["kind"]] if asked["kind"] else ()
-    rows = list(published(asked["place"], timezone.now(), kinds=kinds, above=True)[:FED])
+    rows = list(list_published_articles(asked["place"], timezone.now(), kinds=kinds, above=True)[:FEED_LENGTH])
     site = request.build_absolute_uri
     made = Atom1Feed(
         title=_("%(place)s的文章和公告") % {"place": asked["where"] or get_community_title(rows[0].place_path)}
@@ -178,7 +184,7 @@ def feed(request: Request) -> HttpResponse:
         made.add_item(
             title=row.title,
             link=link,
-            description="\n".join(words(row.parts)),
+            description="\n".join(list_text_lines(row.parts)),
             unique_id=f"urn:uuid:{row.uuid}",
             pubdate=row.publish_at,
             updateddate=row.thread.changed_at,

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models.issues import Issue
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions
-from mulin.apps.press.views.articles import rare
+from mulin.apps.press.views.articles import list_rare_characters
 from mulin.core import gate
 from mulin.core.exports import NOBODY, mark_as_download
 from mulin.core.pages import Request, declare_page_access
@@ -25,33 +25,33 @@ from mulin.core.records.days import ZONE
 ROWS, LATEST, HOUR = 12, 8, 3600
 
 
-def _issue(request: Request, code: str, number: int) -> Issue:
+def _get_printed_issue_or_404(request: Request, code: str, number: int) -> Issue:
     rows = Issue.objects.select_related("place").defer("sheet").filter(place__code=code)
     return gate.get_visible_or_404(rows, request.viewer, "read", number=number)
 
 
 @declare_page_access(everybody=True)
-def issues(request: Request) -> HttpResponse:
+def show_newspaper_archive(request: Request) -> HttpResponse:
     """List the printed newspaper issues, newest first."""
-    shown = Paginator(queries.printed(), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(queries.list_printed_issues(), ROWS).get_page(request.GET.get("page"))
     return render(request, "press/issues.html", {"page": shown})
 
 
 @declare_page_access(everybody=True)
-def issue(request: Request, code: str, number: int) -> HttpResponse:
+def show_newspaper_issue(request: Request, code: str, number: int) -> HttpResponse:
     """Show the web edition of a newspaper issue, with the corrections made since printing."""
-    row = _issue(request, code, number)
-    notes = queries.put_right(row)
-    pieces = [(piece, notes.get(piece.key, ())) for piece in queries.with_photos(row.pieces)]
+    row = _get_printed_issue_or_404(request, code, number)
+    notes = queries.get_corrections_by_piece(row)
+    pieces = [(piece, notes.get(piece.key, ())) for piece in queries.strip_hidden_photos(row.pieces)]
     files = {output.kind: output.file for output in row.outputs.select_related("file")}
-    signs = rare(text for piece, _notes in pieces for text in (piece.title, piece.deck, *piece.text))
+    signs = list_rare_characters(text for piece, _notes in pieces for text in (piece.title, piece.deck, *piece.text))
     return render(request, "press/issue.html", {"issue": row, "pieces": pieces, "files": files, "rare": signs})
 
 
 @declare_page_access(everybody=True)
-def picture(request: Request, code: str, number: int, sheet: int) -> HttpResponse:
+def serve_issue_page_image(request: Request, code: str, number: int, sheet: int) -> HttpResponse:
     """Serve one page of a printed issue as a JPEG."""
-    found = _issue(request, code, number).pictures.filter(number=sheet).first()
+    found = _get_printed_issue_or_404(request, code, number).pictures.filter(number=sheet).first()
     if found is None:
         raise Http404
     response = HttpResponse(bytes(found.picture), content_type="image/jpeg")
@@ -60,43 +60,43 @@ def picture(request: Request, code: str, number: int, sheet: int) -> HttpRespons
 
 
 @declare_page_access(everybody=True)
-def text(request: Request, code: str, number: int, kind: str) -> HttpResponse:
+def serve_issue_as_text(request: Request, code: str, number: int, kind: str) -> HttpResponse:
     """Serve a newspaper issue as plain text, either as a read-aloud script or as a letter."""
-    row = _issue(request, code, number)
+    row = _get_printed_issue_or_404(request, code, number)
     if kind == "aloud":
-        told = editions.script(row.name, row.number, row.day, row.pieces)
+        told = editions.format_read_aloud_script(row.name, row.number, row.day, row.pieces)
     else:
         link = request.build_absolute_uri(reverse("press:issue", args=[code, number]))
-        told = editions.mail(row.name, row.number, row.day, row.pieces, link=link)
+        told = editions.format_email_edition(row.name, row.number, row.day, row.pieces, link=link)
     return HttpResponse(told, content_type="text/plain; charset=utf-8")
 
 
 @declare_page_access(everybody=True)
-def mail(request: Request, code: str, number: int) -> HttpResponse:
+def download_issue_email(request: Request, code: str, number: int) -> HttpResponse:
     """Serve an issue as an .eml file that opens as a draft, for anybody with a mailing list to send on."""
-    row = _issue(request, code, number)
+    row = _get_printed_issue_or_404(request, code, number)
     link = request.build_absolute_uri(reverse("press:issue", args=[code, number]))
     draft = EmailMessage()
     draft["Subject"] = f"{row.name}第{row.number}期"
     draft["X-Unsent"] = "1"
-    draft.set_content(editions.mail(row.name, row.number, row.day, row.pieces, link=link))
+    draft.set_content(editions.format_email_edition(row.name, row.number, row.day, row.pieces, link=link))
     draft.add_alternative(render_to_string("press/letter.html", {"issue": row, "link": link}), subtype="html")
     response = HttpResponse(draft.as_bytes(), content_type="message/rfc822")
     return mark_as_download(response, f"{code}-{number}.eml", discloses=NOBODY)
 
 
 @declare_page_access(everybody=True)
-def feed(request: Request) -> HttpResponse:
+def serve_newspaper_feed(request: Request) -> HttpResponse:
     """Serve the latest newspaper issues in full as an Atom feed."""
     home = request.build_absolute_uri(reverse("press:issues"))
     made = Atom1Feed(title=_("社区报"), link=home, description="", feed_url=request.build_absolute_uri())
     # The query defers `content`, which the feed needs: clear the deferral and defer only the rest.
-    for row in queries.printed().defer(None).defer("sheet", "remarks")[:LATEST]:
+    for row in queries.list_printed_issues().defer(None).defer("sheet", "remarks")[:LATEST]:
         link = request.build_absolute_uri(reverse("press:issue", args=[row.place.code, row.number]))
         made.add_item(
             title=f"{row.name} {row.number}",
             link=link,
-            description=editions.mail(row.name, row.number, row.day, row.pieces, link=link),
+            description=editions.format_email_edition(row.name, row.number, row.day, row.pieces, link=link),
             pubdate=row.printed_at or datetime.combine(row.day, time(), ZONE),
             unique_id=f"urn:uuid:{row.uuid}",
         )

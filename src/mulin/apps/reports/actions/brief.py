@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.queries.brief import cited, counted
+from mulin.apps.reports.queries.brief import compute_brief_evidence, list_cited_entries
 from mulin.apps.reports.rules import brief as rules
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
@@ -34,7 +34,7 @@ KIND, WRITE = "brief", "brief.write"
 
 
 @dataclass(frozen=True)
-class Asking:
+class BriefText:
     """The typed parts of a brief: its title, its addressee and its request."""
 
     title: str
@@ -42,8 +42,8 @@ class Asking:
     ask: str
 
 
-def _checked(asking: Asking) -> Asking:
-    asking = Asking(" ".join(asking.title.split()), " ".join(asking.asked.split()), asking.ask.strip())
+def _clean_brief_text(asking: BriefText) -> BriefText:
+    asking = BriefText(" ".join(asking.title.split()), " ".join(asking.asked.split()), asking.ask.strip())
     if not asking.title or not asking.asked or not asking.ask:
         raise Refusal(_("请填写标题、主送单位和建议内容。"))
     if len(asking.ask) > rules.LONGEST_ASK:
@@ -51,7 +51,7 @@ def _checked(asking: Asking) -> Asking:
     return asking
 
 
-def _take(number: str, by: Viewer, *states: str) -> Brief:
+def _lock_brief_in_state(number: str, by: Viewer, *states: str) -> Brief:
     brief = lock_row_or_404(Brief, "thread", "place", thread__number=number)
     gate.require_permission(by, "write", brief)
     if brief.state not in states:
@@ -59,11 +59,11 @@ def _take(number: str, by: Viewer, *states: str) -> Brief:
     return brief
 
 
-def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = "") -> Brief:
+def create_brief(*, asking: BriefText, place: Place, by: Viewer, now: datetime, key: str = "") -> Brief:
     """Create a draft brief with a reference number that is not yet public."""
     if not by.can(WRITE, place.path):
         raise Http404
-    asking = _checked(asking)
+    asking = _clean_brief_text(asking)
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -92,11 +92,11 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
     return brief
 
 
-def reword(*, number: str, asking: Asking, version: int, by: Viewer, now: datetime) -> Brief:
+def update_brief_text(*, number: str, asking: BriefText, version: int, by: Viewer, now: datetime) -> Brief:
     """Change a draft brief's text; refuse if a colleague has saved it since `version`."""
-    asking = _checked(asking)
+    asking = _clean_brief_text(asking)
     with write_to_register(by=by, now=now) as writer:
-        brief = _take(number, by, Brief.State.DRAFT)
+        brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         if brief.version != version:
             raise Changed(_("同事刚修改过这份建议。请先看现在的内容，再保存一次。"))
         brief.title, brief.asked, brief.ask, brief.version = asking.title, asking.asked, asking.ask, version + 1
@@ -105,10 +105,10 @@ def reword(*, number: str, asking: Asking, version: int, by: Viewer, now: dateti
     return brief
 
 
-def choose(*, number: str, matters: Iterable[str], by: Viewer) -> int:
+def add_matters_to_brief(*, number: str, matters: Iterable[str], by: Viewer) -> int:
     """Add matters to a draft brief by reference number; return its new number of matters."""
     with transaction.atomic():
-        brief = _take(number, by, Brief.State.DRAFT)
+        brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         known = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), by, "read")
         # One more than the limit, so that an oversized selection is refused below instead of silently cut.
         brief.matters.add(*known.filter(thread__number__in=list(matters)[: rules.MOST_MATTERS + 1]))
@@ -118,17 +118,17 @@ def choose(*, number: str, matters: Iterable[str], by: Viewer) -> int:
     return many
 
 
-def leave_out(*, number: str, matter: str, by: Viewer) -> None:
+def remove_matter_from_brief(*, number: str, matter: str, by: Viewer) -> None:
     with transaction.atomic():
-        brief = _take(number, by, Brief.State.DRAFT)
+        brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         brief.matters.remove(*Matter.objects.filter(thread__number=matter))
 
 
-def publish(*, number: str, by: Viewer, now: datetime) -> Brief:
+def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
     """Publish a brief, freezing its figures, the register's head hash and each matter's last entry."""
     with write_to_register(by=by, now=now) as writer:
-        brief = _take(number, by, Brief.State.DRAFT)
-        found = counted(brief, now=now)
+        brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
+        found = compute_brief_evidence(brief, now=now)
         if not found.matters:
             raise Refusal(_("还没有选事项。建议要有根据。"))
         rates = {str(which): [rate.good, rate.n, rate.silent] for which, rate in found.three.named()}
@@ -136,7 +136,7 @@ def publish(*, number: str, by: Viewer, now: datetime) -> Brief:
         chain = Chain.objects.filter(name=REGISTER).first()
         brief.head = chain.head if chain else canon.GENESIS
         brief.figures = canon.dumps(
-            {"figures": found.figures, "rates": rates, "matters": numbers, "cited": cited(brief)}
+            {"figures": found.figures, "rates": rates, "matters": numbers, "cited": list_cited_entries(brief)}
         )
         brief.state, brief.published_at = Brief.State.PUBLISHED, now
         brief.save(update_fields=["head", "figures", "state", "published_at"])
@@ -149,13 +149,13 @@ def publish(*, number: str, by: Viewer, now: datetime) -> Brief:
     return brief
 
 
-def answer(*, number: str, text: str, on: date, by: Viewer, now: datetime) -> Brief:
+def record_brief_answer(*, number: str, text: str, on: date, by: Viewer, now: datetime) -> Brief:
     """Record the addressee's answer to a published brief, with its date."""
     text = text.strip()
     if not text or len(text) > rules.LONGEST_ANSWER:
         raise Refusal(_("请写下答复，最多 %(n)s 个字。") % {"n": rules.LONGEST_ANSWER})
     with write_to_register(by=by, now=now) as writer:
-        brief = _take(number, by, Brief.State.PUBLISHED)
+        brief = _lock_brief_in_state(number, by, Brief.State.PUBLISHED)
         if brief.published_at is None or not to_local_date(brief.published_at) <= on <= to_local_date(now):
             raise Refusal(_("答复日期不能早于公布日期，也不能晚于今天。"))
         brief.answer, brief.answered_on, brief.state = text, on, Brief.State.ANSWERED

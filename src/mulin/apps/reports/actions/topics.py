@@ -23,13 +23,13 @@ from mulin.engines.text import Gazetteer, Message, topics
 from mulin.engines.text import Topic as Group
 
 NAME = "voice.topics"
-FEWEST = 3  # people
-MOST = 30  # topics
+MIN_PEOPLE = 3  # people
+MAX_TOPICS = 30  # topics
 SPAN = timedelta(days=365)
 _NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
 
 
-def reporter(voice: Voice) -> str:
+def get_speaker_key(voice: Voice) -> str:
     """Return a key for counting speakers; a place's anonymous voices count as one, so a flood is no crowd."""
     if voice.speaker_id:
         return f"person {voice.speaker_id}"
@@ -40,10 +40,10 @@ def reporter(voice: Voice) -> str:
     return f"nobody {voice.place_path}"
 
 
-def shared_path(paths: Sequence[str]) -> str:
+def compute_common_place_path(paths: Sequence[str]) -> str:
     """Return the path of the smallest place that contains all the given paths.
 
-    >>> shared_path(["BG/GH/3/201/", "BG/GH/3/202/", "BG/GH/"])
+    >>> compute_common_place_path(["BG/GH/3/201/", "BG/GH/3/202/", "BG/GH/"])
     'BG/GH/'
     """
     parts = [path.strip("/").split("/") for path in paths]
@@ -55,31 +55,31 @@ def shared_path(paths: Sequence[str]) -> str:
     return "".join(f"{code}/" for code in kept)
 
 
-def grouped(now: datetime) -> tuple[list[Group], list[Voice], dict[str, str]]:
+def cluster_recent_voices(now: datetime) -> tuple[list[Group], list[Voice], dict[str, str]]:
     """Cluster the last year's voices into topics; return the clusters, the voices and place names by path."""
     rows = Voice.objects.filter(heard_at__gte=now - SPAN, words__shredded_at=None)
     rows = rows.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
     voices = [voice for voice in rows.iterator() if not voice.only_aloud]
     called = dict(Place.objects.filter(kind__in=_NAMED).values_list("path", "name"))
     gazetteer = Gazetteer({path: [name] for path, name in called.items()}) if called else None
-    said = [Message(voice.words.text, reporter(voice), voice.heard_at) for voice in voices]
-    return topics(said, now=now, gazetteer=gazetteer, fewest=FEWEST, most=MOST), voices, called
+    said = [Message(voice.words.text, get_speaker_key(voice), voice.heard_at) for voice in voices]
+    return topics(said, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS), voices, called
 
 
-def gather(work: JobRun) -> None:
+def rebuild_hot_topics(work: JobRun) -> None:
     """Cluster the last year's voices and replace all stored topics with the result."""
     now = work.now()
     with work.held():
-        groups, voices, called = grouped(now)
+        groups, voices, called = cluster_recent_voices(now)
     with work.step():
         Topic.objects.all().delete()
         for rank, group in enumerate(groups, 1):
-            _keep(rank, group, [voices[at] for at in group.members], called, now)
+            _save_topic(rank, group, [voices[at] for at in group.members], called, now)
         work.report_counters(topics=len(groups), voices=len(voices))
 
 
-def _keep(rank: int, group: Group, voices: Sequence[Voice], called: dict[str, str], now: datetime) -> None:
-    path = shared_path([voice.place_path for voice in voices])
+def _save_topic(rank: int, group: Group, voices: Sequence[Voice], called: dict[str, str], now: datetime) -> None:
+    path = compute_common_place_path([voice.place_path for voice in voices])
     row = Topic.objects.create(
         rank=rank,
         place=called.get(group.place, "")[:80],
@@ -96,10 +96,10 @@ def _keep(rank: int, group: Group, voices: Sequence[Voice], called: dict[str, st
     row.voices.set(alive.select_for_update(of=("self",)))
 
 
-def _back(job: Job) -> tuple[str, Text]:  # noqa: ARG001
+def _get_job_result_link(job: Job) -> tuple[str, Text]:  # noqa: ARG001
     return reverse("reports:topics"), _("查看热点问题")
 
 
-def register() -> None:
+def register_topics_job() -> None:
     tells = {"topics": _("热点问题数"), "voices": _("分析的诉求数")}
-    jobs.register(NAME, gather, title=_("分析热点问题"), tells=tells, leads_to=_back)
+    jobs.register(NAME, rebuild_hot_topics, title=_("分析热点问题"), tells=tells, leads_to=_get_job_result_link)

@@ -13,11 +13,11 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.reports.actions import brief as acts
-from mulin.apps.reports.forms import AnswerForm, AskingForm, NewForm
+from mulin.apps.reports.forms import BriefAnswerForm, BriefTextForm, NewBriefForm
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries import brief as evidence
-from mulin.apps.reports.table import brief_table
-from mulin.apps.reports.views import facts
+from mulin.apps.reports.table import list_brief_export_rows
+from mulin.apps.reports.views import build_brief_context
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
@@ -50,37 +50,39 @@ STATES = {
 }
 
 
-def get_brief(request: Request, number: str) -> Brief:
+def get_editable_brief_or_404(request: Request, number: str) -> Brief:
     """Return a brief that the viewer may work on, or raise 404."""
     return gate.get_visible_or_404(
         Brief.objects.select_related("thread", "place"), request.viewer, "desk", thread__number=number
     )
 
 
-def link_brief(one: Brief) -> Link:
+def build_brief_link(one: Brief) -> Link:
     """Return the link to a brief's staff page."""
     return Link(one.title, reverse("reports:brief_desk", args=[one.thread.number]))
 
 
 @declare_page_access(verb=acts.WRITE, post=True)
-def brief_list(request: Request) -> HttpResponse:
+def list_staff_briefs(request: Request) -> HttpResponse:
     """List the briefs that the viewer works on, or create a new one."""
     viewer = request.viewer
 
-    def begin(form: NewForm) -> str:
+    def begin(form: NewBriefForm) -> str:
         data = form.cleaned_data
-        made = acts.make(asking=form.asking(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"])
+        made = acts.create_brief(
+            asking=form.asking(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
+        )
         return reverse("reports:brief_choose", args=[made.thread.number])
 
     new = Action(
         _("新增建议"),
         begin,
-        partial(NewForm, places=list_permitted_places(viewer, acts.WRITE)),
+        partial(NewBriefForm, places=list_permitted_places(viewer, acts.WRITE)),
         note=_("先存为草稿，居民看不到。下一步选择作为依据的事项。"),
         button=_("保存并选择事项"),
         icon="plus",
     )
-    rows = evidence.briefs(viewer, "desk")
+    rows = evidence.list_visible_briefs(viewer, "desk")
     listing = Listing(
         title=TITLE,
         rows=rows.annotate(matter_count=Count("matters")),
@@ -91,7 +93,7 @@ def brief_list(request: Request) -> HttpResponse:
             DateFilter(_("公布日期"), "published_at__date"),
         ],
         columns=[
-            Column(_("标题"), lambda row: Cell(row.title, link_brief(row).href, row.thread.number), sort="title"),
+            Column(_("标题"), lambda row: Cell(row.title, build_brief_link(row).href, row.thread.number), sort="title"),
             Column(_("主送单位"), "asked", sort="asked"),
             Column(_("涉及范围"), "place__title", sort="place_path"),
             Column(_("依据事项"), "matter_count", sort="matter_count", numeric=True),
@@ -103,13 +105,13 @@ def brief_list(request: Request) -> HttpResponse:
         actions={"new": new},
         primary="new",
         default_post="new",
-        export=Export(NOBODY, table=brief_table),
+        export=Export(NOBODY, table=list_brief_export_rows),
         empty=_("还没有写过建议"),
     )
     return serve_list(request, listing)
 
 
-def _build_timeline(one: Brief) -> list[TimelineItem]:
+def _build_brief_timeline(one: Brief) -> list[TimelineItem]:
     items = [TimelineItem(one.made_at, _("起草建议"), icon="pencil-line")]
     if one.published_at:
         items.append(TimelineItem(one.published_at, pgettext_lazy("history", "公布建议"), icon="send"))
@@ -118,31 +120,35 @@ def _build_timeline(one: Brief) -> list[TimelineItem]:
     return items[::-1]
 
 
-def _build_record(one: Brief) -> Record:
+def _build_brief_page(one: Brief) -> Record:
     return Record(
         title=one.title,
         number=one.thread.number,
-        url=link_brief(one).href,
+        url=build_brief_link(one).href,
         parent=Link(TITLE, reverse("reports:briefs_desk")),
         template="reports/brief_desk.html",
         facts="reports/brief_facts.html",
         dated=one,
-        context=lambda: {**facts(one, now=timezone.now()), "state": STATES[one.state], "history": _build_timeline(one)},
+        context=lambda: {
+            **build_brief_context(one, now=timezone.now()),
+            "state": STATES[one.state],
+            "history": _build_brief_timeline(one),
+        },
         default_post="edit" if one.state == Brief.State.DRAFT else "answer",
     )
 
 
-def _build_actions(request: Request, one: Brief) -> dict[str, Action]:
+def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
     by, number, draft = request.viewer, one.thread.number, one.state == Brief.State.DRAFT
     dropped = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
 
-    def reword(form: AskingForm) -> None:
+    def reword(form: BriefTextForm) -> None:
         update_form_version(form, one.version, "version")
         version = form.cleaned_data["version"] or 0
-        acts.reword(number=number, asking=form.asking(), version=version, by=by, now=timezone.now())
+        acts.update_brief_text(number=number, asking=form.asking(), version=version, by=by, now=timezone.now())
 
     def answer(form: forms.Form) -> None:
-        acts.answer(
+        acts.record_brief_answer(
             number=number, text=form.cleaned_data["text"], on=form.cleaned_data["on"], by=by, now=timezone.now()
         )
 
@@ -151,14 +157,14 @@ def _build_actions(request: Request, one: Brief) -> dict[str, Action]:
         "edit": Action(
             _("编辑建议"),
             reword,
-            partial(AskingForm, initial=words),
+            partial(BriefTextForm, initial=words),
             offered=draft,
             button=_("保存"),
             icon="pencil-line",
         ),
         "publish": Action(
             _("公布建议"),
-            lambda _form: acts.publish(number=number, by=by, now=timezone.now()),
+            lambda _form: acts.publish_brief(number=number, by=by, now=timezone.now()),
             offered=draft and one.matters.exists(),
             note=_("公布后人人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
             success=_("已公布。"),
@@ -167,14 +173,14 @@ def _build_actions(request: Request, one: Brief) -> dict[str, Action]:
         "answer": Action(
             _("登记答复"),
             answer,
-            AnswerForm,
+            BriefAnswerForm,
             offered=one.state == Brief.State.PUBLISHED,
             note=_("答复随建议一起公开，并记入公开台账，不能再修改。"),
             button=_("保存并公开答复"),
         ),
         "drop": Action(
             _("移除依据事项"),
-            lambda _form: acts.leave_out(number=number, matter=dropped, by=by),
+            lambda _form: acts.remove_matter_from_brief(number=number, matter=dropped, by=by),
             offered=draft,
             note=_("%(number)s 不再作为这份建议的依据，事项本身不受影响。") % {"number": dropped[:24]},
             in_menu=False,
@@ -183,10 +189,10 @@ def _build_actions(request: Request, one: Brief) -> dict[str, Action]:
 
 
 @declare_page_access(verb=acts.WRITE, post=True)
-def brief(request: Request, number: str) -> HttpResponse:
+def show_staff_brief(request: Request, number: str) -> HttpResponse:
     """Show a brief with its evidence, or serve one of its actions."""
-    one = get_brief(request, number)
-    actions = _build_actions(request, one)
+    one = get_editable_brief_or_404(request, number)
+    actions = _build_brief_actions(request, one)
     if one.state == Brief.State.DRAFT:
         links = [Link(_("选择事项"), reverse("reports:brief_choose", args=[number]), "plus")]
         next_step: str | Link = "publish" if actions["publish"].offered else links[0]
@@ -196,13 +202,13 @@ def brief(request: Request, number: str) -> HttpResponse:
             Link(_("打印"), reverse("reports:brief_pdf", args=[number]), "printer"),
         ]
         next_step = "answer"
-    return serve_record(request, _build_record(one), actions, next_step=next_step, links=links)
+    return serve_record(request, _build_brief_page(one), actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=acts.WRITE, post=True)
-def act(request: Request, number: str, what: str) -> HttpResponse:
+def serve_legacy_brief_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a brief's remove-matter and publish actions at their old URLs."""
-    one = get_brief(request, number)
+    one = get_editable_brief_or_404(request, number)
     if what not in {"drop", "publish"}:
         raise Http404
-    return serve_action(request, _build_record(one), _build_actions(request, one)[what])
+    return serve_action(request, _build_brief_page(one), _build_brief_actions(request, one)[what])

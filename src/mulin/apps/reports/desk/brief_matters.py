@@ -10,13 +10,13 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.reports.actions import brief as acts
-from mulin.apps.reports.desk.brief import get_brief, link_brief
+from mulin.apps.reports.desk.brief import build_brief_link, get_editable_brief_or_404
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.overview_panels import STATE_NAMES
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.matters import Filters, in_state, matters
+from mulin.apps.voice.queries.matters import MatterFilters, build_state_condition, list_visible_matters
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.queries import list_cached_communities
@@ -42,16 +42,16 @@ STATES = {
 
 
 @declare_page_access(verb=acts.WRITE, post=True)
-def choose(request: Request, number: str) -> HttpResponse:
+def select_brief_matters(request: Request, number: str) -> HttpResponse:
     """List the public matters and add the selected ones to a draft brief."""
-    viewer, one, now = request.viewer, get_brief(request, number), timezone.now()
+    viewer, one, now = request.viewer, get_editable_brief_or_404(request, number), timezone.now()
     if one.state != Brief.State.DRAFT:
         raise Http404
-    chosen, back = set(one.matters.values_list("pk", flat=True)), link_brief(one)
+    chosen, back = set(one.matters.values_list("pk", flat=True)), build_brief_link(one)
 
     def build_addition(ticked: list[Matter]) -> Action:
         def add(_form: object) -> str | None:
-            acts.choose(number=number, matters=[row.thread.number for row in ticked], by=viewer)
+            acts.add_matters_to_brief(number=number, matters=[row.thread.number for row in ticked], by=viewer)
             return None if "more" in request.POST else back.href
 
         return Action(_("加入建议"), add, fields="reports/brief_more.html", note=_("公布之前可以随时增减。"))
@@ -62,19 +62,24 @@ def choose(request: Request, number: str) -> HttpResponse:
         return Cell(row.title, reverse("voice:thread", args=[row.thread.number]), row.thread.number, tags=tags)
 
     def search(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
-        return rows.filter(pk__in=matters(viewer, Filters(words=words), now=now).values("pk"))
+        return rows.filter(pk__in=list_visible_matters(viewer, MatterFilters(words=words), now=now).values("pk"))
 
     listing = Listing(
         title=_("选择事项"),
         subtitle=_("已加入 %(n)s 件") % {"n": len(chosen)},
         parent=back,
-        rows=matters(viewer, Filters(), now=now),
+        rows=list_visible_matters(viewer, MatterFilters(), now=now),
         filters=[
             SearchFilter(_("标题或编号"), apply=search, storable=True),
             ChoiceFilter(
-                "state", _("状态"), STATES.items(), apply=build_any_choice_filter(lambda state: in_state(state, now))
+                "state",
+                _("状态"),
+                STATES.items(),
+                apply=build_any_choice_filter(lambda state: build_state_condition(state, now)),
             ),
-            ChoiceFilter("category", _("类别"), [(code, row.title) for code, row in categories.known().items()]),
+            ChoiceFilter(
+                "category", _("类别"), [(code, row.title) for code, row in categories.get_all_categories().items()]
+            ),
             build_place_filter(list_cached_communities()),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],

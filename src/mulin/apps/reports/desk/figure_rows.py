@@ -14,7 +14,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
 from mulin.apps.reports.overview_panels import STATE_NAMES, Text
-from mulin.apps.reports.queries.figures import Figure, build_figures
+from mulin.apps.reports.queries.figures import FigureQuery, build_overview_figure_queries
 from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE
 from mulin.apps.voice.models import Commitment, Round
 from mulin.apps.voice.queries import categories
@@ -46,21 +46,26 @@ TABS: tuple[tuple[Text, dict[str, Text]], ...] = (
 )
 
 
-def link_overview(viewer: Viewer) -> Link:
+def build_overview_link(viewer: Viewer) -> Link:
     """Return the link to the sub-district or community overview, whichever the viewer may see."""
     if viewer.can_somewhere(OFFICE):
         return Link(pgettext_lazy("menu", "街道概览"), reverse("reports:office"))
     return Link(pgettext_lazy("menu", "社区概览"), reverse("reports:community"))
 
 
-def _build_filters(request: Request, figure: Figure) -> list[Filter]:
+def _build_filters(request: Request, figure: FigureQuery) -> list[Filter]:
     held = Round.objects.filter(unit=OuterRef("pk"))
     owned = Commitment.objects.filter(owner=OuterRef("pk"))
     # The same on every tab, so that a chosen unit stays a valid choice.
     units = Group.objects.filter(Q(Exists(held)) | Q(Exists(owned))).order_by("name")
     return [
         build_place_filter(list_permitted_communities(request.viewer, COMMUNITY), figure.path),
-        ChoiceFilter("category", _("类别"), [(c, row.title) for c, row in categories.known().items()], figure.category),
+        ChoiceFilter(
+            "category",
+            _("类别"),
+            [(c, row.title) for c, row in categories.get_all_categories().items()],
+            figure.category,
+        ),
         ChoiceFilter("unit", _("承办单位"), [(unit.uuid, unit.title) for unit in units], f"{figure.unit}__uuid"),
     ]
 
@@ -84,7 +89,7 @@ def list_figure_rows(request: Request, what: str) -> HttpResponse:
     day, names = next(((day, names) for day, names in TABS if what in names), ("", {}))
     if not names:
         raise Http404
-    figure = build_figures(to_local_date(timezone.now()))[what]
+    figure = build_overview_figure_queries(to_local_date(timezone.now()))[what]
     kind = ROW_KINDS[figure.rows.model]
     rows = figure.rows.filter(viewer.build_scope_filter(COMMUNITY, figure.path))
     query = request.GET.copy()
@@ -96,7 +101,7 @@ def list_figure_rows(request: Request, what: str) -> HttpResponse:
     ]
     listing = Listing(
         title=names[what],
-        parent=link_overview(viewer),
+        parent=build_overview_link(viewer),
         rows=rows.select_related(*kind.related).order_by(f"-{figure.day.removesuffix('__date')}", "-pk"),
         columns=kind.columns,
         views=tabs if len(tabs) > 1 else (),
@@ -111,7 +116,7 @@ def list_figure_rows(request: Request, what: str) -> HttpResponse:
 
 
 @declare_page_access(verb=OFFICE)
-def office_list(request: Request) -> HttpResponse:
+def redirect_to_matter_list(request: Request) -> HttpResponse:
     """Redirect the office's old list URL to the staff list of matters."""
     query = request.GET.copy()
     query["state"] = state if (state := request.GET.get("state", "")) in STATE_NAMES else "late"

@@ -15,21 +15,28 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.reports import month_docx
 from mulin.apps.reports import month_summary as summary
-from mulin.apps.reports.actions.month import write_note
-from mulin.apps.reports.by_community import compared_rows, table_rows
-from mulin.apps.reports.desk.figure_rows import link_overview
+from mulin.apps.reports.actions.month import save_month_note
+from mulin.apps.reports.by_community import render_community_comparison_rows, render_community_rows
+from mulin.apps.reports.desk.figure_rows import build_overview_link
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
 from mulin.apps.reports.forms import MonthNoteForm
 from mulin.apps.reports.models import MonthNote
 from mulin.apps.reports.queries import month as figures
-from mulin.apps.reports.queries.month_report import TITLES, Line, Report, list_sections, name, report
+from mulin.apps.reports.queries.month_report import (
+    TITLES,
+    MonthReport,
+    ReportLine,
+    build_month_report,
+    get_figure_label,
+    list_visible_sections,
+)
 from mulin.apps.reports.queries.overview import COMMUNITY
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.categories import name as category
-from mulin.apps.voice.queries.facts import moment
-from mulin.apps.voice.rules.month import Month, read
-from mulin.apps.voice.rules.rates import Which
-from mulin.apps.voice.views.rates import month_name
+from mulin.apps.voice.queries.categories import get_category_name as category
+from mulin.apps.voice.queries.facts import format_local_timestamp
+from mulin.apps.voice.rules.month import Month, parse_month
+from mulin.apps.voice.rules.rates import RateKind
+from mulin.apps.voice.views.rates import format_month_name
 from mulin.core import gate
 from mulin.core.bars import render_bar_list
 from mulin.core.csv_export import build_csv
@@ -44,10 +51,10 @@ from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, s
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def asked(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
+def parse_report_scope(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
     """Return the requested month and place and all communities; the place defaults to the widest permitted."""
     viewer = request.viewer
-    number = read(text)
+    number = parse_month(text)
     places = sorted(
         Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("kind"), key=lambda place: place.path
     )
@@ -60,47 +67,47 @@ def asked(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
     return Month(number, within), place, [one for one in places if one != whole]
 
 
-def _report(request: Request, text: str) -> tuple[Report, Place]:
-    month, place, places = asked(request, text)
-    return report(month, places, request.viewer, now=timezone.now()), place
+def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, Place]:
+    month, place, places = parse_report_scope(request, text)
+    return build_month_report(month, places, request.viewer, now=timezone.now()), place
 
 
-def _compared(lines: list[Line], month: Month) -> SafeString:
+def _render_section_rows(lines: list[ReportLine], month: Month) -> SafeString:
     """Render a section's table rows: each figure beside last month's and last year's."""
     months = (month, *month.compared)
     rows = [
         (line.named, [(n, line.build_rows_url(when)) for n, when in zip((line.n, *line.compared), months, strict=True)])
         for line in lines
     ]
-    return table_rows(summary.month_heads(), rows)
+    return render_community_rows(summary.get_comparison_headings(), rows)
 
 
 @declare_page_access(verb=COMMUNITY)
-def latest(request: Request) -> HttpResponse:
+def redirect_to_current_month(request: Request) -> HttpResponse:
     """Redirect to the current month's report."""
     address = reverse("reports:month", args=[f"{to_local_date(timezone.now()):%Y-%m}"])
     return redirect(f"{address}?{urlencode({'place': place})}" if (place := request.GET.get("place")) else address)
 
 
-def link_report(month: Month, place: Place) -> Link:
+def build_month_report_link(month: Month, place: Place) -> Link:
     """Return the title and URL of a monthly report."""
-    title = _("%(where)s %(month)s 月报") % {"where": place.title, "month": month_name(month.number)}
+    title = _("%(where)s %(month)s 月报") % {"where": place.title, "month": format_month_name(month.number)}
     return Link(title, f"{reverse('reports:month', args=[month.text])}?{urlencode({'place': month.place})}")
 
 
-def _serve_note(request: Request, month: Month, place: Place) -> HttpResponse:
+def _serve_section_comment_form(request: Request, month: Month, place: Place) -> HttpResponse:
     section = request.POST.get("section") or request.GET.get("section", "")
-    if section not in list_sections(request.viewer) or get_requested_action(request) not in {"", "note"}:
+    if section not in list_visible_sections(request.viewer) or get_requested_action(request) not in {"", "note"}:
         raise Http404
     note = MonthNote.objects.filter(month=month.number, place_path=month.place, section=section).first()
     initial = {"section": section, "version": note.version if note else 0, "text": note.text if note else ""}
-    link = link_report(month, place)
+    link = build_month_report_link(month, place)
 
     def save(form: MonthNoteForm) -> str:
         text, version = form.cleaned_data["text"], form.cleaned_data["version"] or 0
         by, now = request.viewer, timezone.now()
         try:
-            write_note(month=month, section=section, text=text, version=version, within=place.path, by=by, now=now)
+            save_month_note(month=month, section=section, text=text, version=version, within=place.path, by=by, now=now)
         except Changed:
             # A colleague saved meanwhile. Give the form the current version, so that saving again succeeds.
             update_form_version(form, initial["version"], "version")
@@ -125,35 +132,38 @@ def _serve_note(request: Request, month: Month, place: Place) -> HttpResponse:
 
 
 @declare_page_access(verb=COMMUNITY, post=True)
-def month(request: Request, text: str) -> HttpResponse:
+def show_month_report(request: Request, text: str) -> HttpResponse:
     """Show the monthly report, or the form for the comment on one section."""
-    one, place, places = asked(request, text)
+    one, place, places = parse_report_scope(request, text)
     viewer = request.viewer
     if request.method == "POST" or get_requested_action(request):
-        return _serve_note(request, one, place)
-    found = report(one, places, viewer, now=timezone.now())
+        return _serve_section_comment_form(request, one, place)
+    found = build_month_report(one, places, viewer, now=timezone.now())
     homes = {home.path: home.title for home in (*places, place)}
     context = {
-        "title": link_report(one, place).label,
-        "parent": link_overview(viewer),
+        "title": build_month_report_link(one, place).label,
+        "parent": build_overview_link(viewer),
         "report": found,
         "place": place,
         "communities": [home for home in places if viewer.can(COMMUNITY, home.path)],
         "sees_street": viewer.can(COMMUNITY, list_path_prefixes(place.path)[0]),
-        "ten": summary.ten_lines(found, place.title),
+        "ten": summary.build_summary_sentences(found, place.title),
         "pictures": [
             (
                 picture.title,
                 render_bar_list((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in picture.bars),
             )
-            for picture in summary.pictures(found)
+            for picture in summary.build_summary_charts(found)
         ],
-        "sections": [(part, _compared(part.lines, one)) for part in found.sections],
-        "heads": summary.month_heads(),
-        "shares": [(*row, *named) for row, named in zip(summary.rate_rows(found), found.three.named(), strict=True)],
-        "late": [(row, summary.steering(row)) for row in found.late],
+        "sections": [(part, _render_section_rows(part.lines, one)) for part in found.sections],
+        "heads": summary.get_comparison_headings(),
+        "shares": [
+            (*row, *named)
+            for row, named in zip(summary.build_rate_comparison_rows(found), found.three.named(), strict=True)
+        ],
+        "late": [(row, summary.describe_office_follow_up(row)) for row in found.late],
         "decided": [(item, homes.get(get_community_path(item.meeting.place_path), "")) for item in found.decided],
-        "table": compared_rows(found.heads, found.across, one),
+        "table": render_community_comparison_rows(found.heads, found.across, one),
         "before": Month(one.before),
         "after": Month(one.following) if one.end <= timezone.now() else None,
         "link": urlencode({"month": one.number, "report": 1} | ({"place": one.place} if one.place else {})),
@@ -162,21 +172,21 @@ def month(request: Request, text: str) -> HttpResponse:
 
 
 @declare_page_access(verb=COMMUNITY)
-def rows(request: Request, text: str, what: str) -> HttpResponse:
+def list_month_figure_rows(request: Request, text: str, what: str) -> HttpResponse:
     """List the rows counted by one figure of the monthly report."""
-    one, place, _places = asked(request, text)
+    one, place, _places = parse_report_scope(request, text)
     if what not in figures.KINDS:
         raise Http404
     key, now = request.GET.get("key", "")[:40].replace("\x00", ""), timezone.now()
-    found = figures.rows(what, one, key, now=now)
+    found = figures.list_counted_rows(what, one, key, now=now)
     if found.model is Voice:  # a petition is hidden from whoever stands aside from it
         found = gate.filter_visible(found, request.viewer, "list")
     kind = ROW_KINDS[found.model]
     by = figures.KINDS[what].by
     listing = Listing(
-        title=name(what, one, now),
+        title=get_figure_label(what, one, now),
         subtitle="" if not (key and by) else dict(Channel.choices).get(key, key) if by == "channel" else category(key),
-        parent=link_report(one, place),
+        parent=build_month_report_link(one, place),
         rows=found.select_related(*kind.related),
         columns=kind.columns,
         export=Export(NOBODY),
@@ -184,23 +194,25 @@ def rows(request: Request, text: str, what: str) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _file(body: bytes, kind: str, name: str) -> HttpResponse:
+def _build_download_response(body: bytes, kind: str, name: str) -> HttpResponse:
     response = HttpResponse(body, content_type=kind)
     return mark_as_download(response, name, discloses=NOBODY)
 
 
 @declare_page_access(verb=COMMUNITY)
-def document(request: Request, text: str) -> HttpResponse:
+def download_month_docx(request: Request, text: str) -> HttpResponse:
     """Return the monthly report as an editable Word document."""
-    found, place = _report(request, text)
+    found, place = _build_requested_report(request, text)
     site = request.build_absolute_uri("/").rstrip("/")
-    return _file(month_docx.as_docx(found, where=place.title, site=site), month_docx.KIND, f"month-{text}.docx")
+    return _build_download_response(
+        month_docx.render_month_report_docx(found, where=place.title, site=site), month_docx.KIND, f"month-{text}.docx"
+    )
 
 
 @declare_page_access(verb=COMMUNITY)
-def table(request: Request, text: str, form: str) -> HttpResponse:
+def download_month_figures(request: Request, text: str, form: str) -> HttpResponse:
     """Return the monthly report's figures as CSV or JSON, each with its place and breakdown key."""
-    found, place = _report(request, text)
+    found, place = _build_requested_report(request, text)
     facts = [
         {"section": section, "what": line.what, "label": line.label, "place": line.place or place.path,
          "by": line.parted, "key": line.key, "n": line.n,
@@ -209,14 +221,14 @@ def table(request: Request, text: str, form: str) -> HttpResponse:
     ]  # fmt: skip
     if form == "csv":
         lines = [tuple(facts[0]), *(tuple("" if one is None else one for one in row.values()) for row in facts)]
-        return _file(build_csv(lines), "text/csv; charset=utf-8", f"month-{text}.csv")
-    whole = {"month": text, "place": place.path, "made_at": moment(found.made_at), "figures": facts}
-    body = json.dumps(whole | {"rates": _rates(found)}, ensure_ascii=False, indent=1)
-    return _file(body.encode(), "application/json; charset=utf-8", f"month-{text}.json")
+        return _build_download_response(build_csv(lines), "text/csv; charset=utf-8", f"month-{text}.csv")
+    whole = {"month": text, "place": place.path, "made_at": format_local_timestamp(found.made_at), "figures": facts}
+    body = json.dumps(whole | {"rates": _serialize_rates(found)}, ensure_ascii=False, indent=1)
+    return _build_download_response(body.encode(), "application/json; charset=utf-8", f"month-{text}.json")
 
 
-def _rates(found: Report) -> dict[str, dict[str, int]]:
+def _serialize_rates(found: MonthReport) -> dict[str, dict[str, int]]:
     return {
         str(which): {"good": rate.good, "n": rate.n, "silent": rate.silent, "least": rate.least}
-        for which, rate in zip(Which, found.three, strict=True)
+        for which, rate in zip(RateKind, found.three, strict=True)
     }

@@ -15,17 +15,17 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.reports.models import Topic
-from mulin.apps.reports.overview_map import build_map
-from mulin.apps.reports.overview_panels import TREND, Number, Panels, Text, build_export
+from mulin.apps.reports.overview_map import build_overview_map
+from mulin.apps.reports.overview_panels import TREND, LinkedFigure, OverviewPanels, Text, list_overview_export_rows
 from mulin.apps.reports.queries.month_report import TOPICS
-from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE, STATES, STEER, TOTAL, Overview, count_overview
-from mulin.apps.reports.queries.topics import with_public_title
-from mulin.apps.reports.rules.map_drawing import short
+from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE, STATES, STEER, TOTAL, Overview, compute_overview
+from mulin.apps.reports.queries.topics import annotate_public_title
+from mulin.apps.reports.rules.map_drawing import shorten_community_name
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories, rates
-from mulin.apps.voice.queries.facts import moment
-from mulin.apps.voice.queries.matter_filters import match_state
-from mulin.apps.voice.views.rates import span_of
+from mulin.apps.voice.queries.facts import format_local_timestamp
+from mulin.apps.voice.queries.matter_filters import match_matter_state
+from mulin.apps.voice.views.rates import build_recent_months_scope
 from mulin.core import gate
 from mulin.core.csv_export import build_csv
 from mulin.core.exports import NOBODY, mark_as_download
@@ -43,34 +43,34 @@ LISTED_BUILDINGS, BUILDINGS_WITHOUT_MAP = 30, 8
 FILE_HEADS = ("section", "what", "place", "key", "n")
 
 
-def _read_span(request: Request, default: int) -> int:
+def _parse_month_span(request: Request, default: int) -> int:
     return next((span for span in SPANS if str(span) == request.GET.get("span")), default)
 
 
-def _select_topics(viewer: Viewer, place: str = "") -> list[Topic]:
+def _list_visible_topics(viewer: Viewer, place: str = "") -> list[Topic]:
     if not viewer.can_somewhere(STEER):
         return []
-    rows = gate.filter_visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
+    rows = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return list((rows.filter(place_path__below=place) if place else rows)[:TOPICS])
 
 
-def _list_groups(found: Overview, places: Sequence[Place], home: Place | None) -> list[tuple[str, Text]]:
+def _list_overview_groups(found: Overview, places: Sequence[Place], home: Place | None) -> list[tuple[str, Text]]:
     """Return all communities, or the categories used in one community, most overdue matters first."""
     if home is None:
         groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
     else:
         used = {group for (_name, group, _month) in found.monthly}
         used |= {group for (name, group), n in found.counts.items() if n and name in {"running", "due"}}
-        groups = [(code, categories.name(code)) for code in sorted(used - {TOTAL})]
+        groups = [(code, categories.get_category_name(code)) for code in sorted(used - {TOTAL})]
     return sorted(groups, key=lambda one: (-found.counts["late", one[0]], -found.counts["running", one[0]]))
 
 
-def _count_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
+def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
     """Return the name, number of open matters and list URL of each grid in a community."""
     grids = [grid for grid in list_grids(viewer, "voice.read") if grid.place_path == path] if path else []
     if not grids:
         return []
-    running = Matter.objects.filter(match_state("running", now), place_path__below=path)
+    running = Matter.objects.filter(match_matter_state("running", now), place_path__below=path)
     counts = Counter(map(GridMap().get_filter_value, running.values_list("place_path", flat=True)))
     return [
         (name, counts[uuid], reverse("voice:desk", query={"state": "running", "grid": uuid}))
@@ -79,20 +79,20 @@ def _count_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, 
 
 
 def _serve_overview(request: Request, places: Sequence[Place], home: Place | None) -> HttpResponse:
-    viewer, now, span = request.viewer, timezone.now(), _read_span(request, PAGE_SPAN)
+    viewer, now, span = request.viewer, timezone.now(), _parse_month_span(request, PAGE_SPAN)
     path = home.path if home else ""
-    found = count_overview(viewer, place=path, span=span, now=now)
+    found = compute_overview(viewer, place=path, span=span, now=now)
     title = pgettext_lazy("menu", "社区概览") if home else pgettext_lazy("menu", "街道概览")
     head = gettext_lazy("类别") if home else gettext_lazy("社区 / 村")
     total = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
 
     def table() -> Iterator[list[object]]:
-        return build_export(found, head, [*_list_groups(found, places, home), (TOTAL, total)])
+        return list_overview_export_rows(found, head, [*_list_overview_groups(found, places, home), (TOTAL, total)])
 
     if file := build_spreadsheet_response(request, title, table, discloses=NOBODY):
         return file
-    panels, topics = Panels(found, path, now), _select_topics(viewer, path)
-    drawn = build_map(found.buildings, topics, communities=places, home=home)
+    panels, topics = OverviewPanels(found, path, now), _list_visible_topics(viewer, path)
+    drawn = build_overview_map(found.buildings, topics, communities=places, home=home)
     community = reverse("reports:community")
     running, late = panels.heads[1:3]
     context = {
@@ -111,8 +111,8 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
             (
                 name,
                 [
-                    Number(running, one.running, panels.links.build_building_url(one.path)),
-                    Number(
+                    LinkedFigure(running, one.running, panels.links.build_building_url(one.path)),
+                    LinkedFigure(
                         late,
                         one.late,
                         panels.links.build_building_url(one.path, late=True),
@@ -129,9 +129,11 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
             panels.build_group_row(group, name)
             if home
             else panels.build_group_row(
-                group, short(str(name)), f"{community}?{urlencode({'place': group, 'span': str(span)})}"
+                group,
+                shorten_community_name(str(name)),
+                f"{community}?{urlencode({'place': group, 'span': str(span)})}",
             )
-            for group, name in _list_groups(found, places, home)
+            for group, name in _list_overview_groups(found, places, home)
         ],
         "total": panels.build_group_row(TOTAL, total),
         "late_units": panels.build_late_units(),
@@ -139,7 +141,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "channels": panels.build_channels(),
         "heard": found.counts["heard", TOTAL],
         "topics": topics,
-        "grids": _count_by_grid(viewer, path, now),
+        "grids": _count_open_matters_by_grid(viewer, path, now),
         "may_steer": viewer.can_somewhere(STEER),
         "is_office": viewer.can_somewhere(OFFICE),
     }
@@ -147,13 +149,13 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
 
 
 @declare_page_access(verb=OFFICE)
-def office(request: Request) -> HttpResponse:
+def show_office_overview(request: Request) -> HttpResponse:
     """Show the overview of the whole sub-district."""
     return _serve_overview(request, list(list_permitted_communities(request.viewer, OFFICE)), None)
 
 
 @declare_page_access(verb=COMMUNITY)
-def community(request: Request) -> HttpResponse:
+def show_community_overview(request: Request) -> HttpResponse:
     """Show the overview of the community named by `?place=`, or of the viewer's first community."""
     places, wanted = list(list_permitted_communities(request.viewer, COMMUNITY)), request.GET.get("place", "")
     home = next((place for place in places if wanted in {"", place.path}), None)
@@ -162,16 +164,18 @@ def community(request: Request) -> HttpResponse:
     return _serve_overview(request, places, home)
 
 
-def _list_file_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
+def _list_export_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
     """Yield (section, name, place, key, count) for every figure in the office's export."""
     paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
     yield from (("matters", state, path, "", found.counts[state, path]) for path in (TOTAL, *paths) for state in STATES)
     yield from (("voices", "waiting", path, "", found.counts["waiting", path]) for path in paths)
     yield from (("voices", "heard", "", code, n) for code, n in found.count_channels())
     yield from (("voices", "heard", path, "", found.counts["heard", path]) for path in paths)
-    for topic in _select_topics(viewer):
+    for topic in _list_visible_topics(viewer):
         yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
-    for which, rate in rates.three(span_of(now, len(found.period.months)), now=now, least=found.least).named():
+    for which, rate in rates.compute_rates(
+        build_recent_months_scope(now, len(found.period.months)), now=now, least=found.least
+    ).named():
         for part, n in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
             yield "rates", str(which), "", part, n
     yield from (("commitments", name, "", "", found.counts[name, TOTAL]) for name in ("due", "on-time"))
@@ -180,16 +184,16 @@ def _list_file_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterat
 
 
 @declare_page_access(verb=OFFICE)
-def office_file(request: Request, form: str) -> HttpResponse:
+def download_office_figures(request: Request, form: str) -> HttpResponse:
     """Serve the office's figures as CSV or JSON."""
     now = timezone.now()
-    found = count_overview(request.viewer, span=_read_span(request, FILE_SPAN), now=now)
-    figures = list(_list_file_figures(request.viewer, found, now))
+    found = compute_overview(request.viewer, span=_parse_month_span(request, FILE_SPAN), now=now)
+    figures = list(_list_export_figures(request.viewer, found, now))
     if form == "csv":
         body, kind = build_csv([FILE_HEADS, *figures]), "text/csv"
     else:
         whole = {
-            "made_at": moment(now),
+            "made_at": format_local_timestamp(now),
             "month": found.period.months[-1].text,
             "window": [month.text for month in found.period.months],
             "least": found.least,

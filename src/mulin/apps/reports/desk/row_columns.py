@@ -11,8 +11,8 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.step import get_status
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.places.queries import NAMES, get_community_title
 from mulin.core.records.days import to_local_date
@@ -22,30 +22,30 @@ from mulin.core.workbench import Cell, Column
 from mulin.core.workbench.columns import resolve_attribute_path
 
 RESULTS = {
-    Result.RUNNING: pgettext_lazy("overview", "在办"),
-    Result.SOLVED: pgettext_lazy("overview", "已解决"),
-    Result.NOT_SOLVED: pgettext_lazy("overview", "未解决"),
-    Result.EXPLAINED: _("已解释，未解决"),
-    Result.UNJUDGED: _("未评价"),
-    Result.AGAIN: _("问题复发"),
-    Result.MERGED: _("已合并"),
+    RoundResult.RUNNING: pgettext_lazy("overview", "在办"),
+    RoundResult.SOLVED: pgettext_lazy("overview", "已解决"),
+    RoundResult.NOT_SOLVED: pgettext_lazy("overview", "未解决"),
+    RoundResult.EXPLAINED: _("已解释，未解决"),
+    RoundResult.UNJUDGED: _("未评价"),
+    RoundResult.AGAIN: _("问题复发"),
+    RoundResult.MERGED: _("已合并"),
 }
 MATTER, UNIT = pgettext_lazy("kind", "事项"), _("承办单位")
 
 
-class RowKind(NamedTuple):
+class RowListSpec(NamedTuple):
     """The `select_related` paths and table columns for listing one model's rows."""
 
     related: tuple[str, ...]
     columns: list[Column]
 
 
-def _link_matter(matter: Matter, note: str = "") -> Cell:
+def _build_matter_cell(matter: Matter, note: str = "") -> Cell:
     number = matter.thread.number
     return Cell(matter.title, href=reverse("voice:matter_desk", args=[number]), note=note or number)
 
 
-def _link_meeting(title: str, meeting: Meeting, note: str = "") -> Cell:
+def _build_meeting_cell(title: str, meeting: Meeting, note: str = "") -> Cell:
     number = meeting.thread.number
     return Cell(
         translate_stored_text(title, NAMES.translate_name),
@@ -74,16 +74,18 @@ def _build_delivery_cell(row: Commitment) -> Cell:
 
 
 def _build_status_cell(row: Matter) -> Cell:
-    status = get_status(row.phase, row.outcome)
+    status = get_staff_status(row.phase, row.outcome)
     return Cell(status.label, style=status.style)
 
 
 def _build_result_cell(row: Round) -> Cell:
-    return Cell(RESULTS[Result(row.result)], style="tag tag--solved" if row.result == Result.SOLVED else "tag")
+    return Cell(
+        RESULTS[RoundResult(row.result)], style="tag tag--solved" if row.result == RoundResult.SOLVED else "tag"
+    )
 
 
-ROW_KINDS: dict[type[Model], RowKind] = {
-    Voice: RowKind(
+ROW_KINDS: dict[type[Model], RowListSpec] = {
+    Voice: RowListSpec(
         ("thread",),
         [
             Column(_("编号"), lambda row: Cell(row.thread.number, reverse("voice:thread", args=[row.thread.number]))),
@@ -92,22 +94,22 @@ ROW_KINDS: dict[type[Model], RowKind] = {
             _build_day_column(_("反映日期"), "heard_at"),
         ],
     ),
-    Matter: RowKind(
+    Matter: RowListSpec(
         ("thread", "holder"),
         [
-            Column(MATTER, _link_matter),
+            Column(MATTER, _build_matter_cell),
             _build_number_column("thread__number"),
             _build_community_column("place_path"),
-            Column(_("类别"), lambda row: categories.name(row.category), sort="category"),
+            Column(_("类别"), lambda row: categories.get_category_name(row.category), sort="category"),
             Column(UNIT, "holder__title", sort="holder__name"),
             Column(_("状态"), _build_status_cell, sort="phase"),
             _build_day_column(_("受理日期"), "opened_at"),
         ],
     ),
-    Commitment: RowKind(
+    Commitment: RowListSpec(
         ("matter__thread", "owner"),
         [
-            Column(MATTER, lambda row: _link_matter(row.matter, row.what)),
+            Column(MATTER, lambda row: _build_matter_cell(row.matter, row.what)),
             _build_number_column("matter__thread__number"),
             Column(_("承诺内容"), "what", shown=False),
             Column(UNIT, "owner__title", sort="owner__name"),
@@ -116,10 +118,10 @@ ROW_KINDS: dict[type[Model], RowKind] = {
             Column(_("办结日期"), _build_delivery_cell, sort="delivered_at"),
         ],
     ),
-    Round: RowKind(
+    Round: RowListSpec(
         ("matter__thread", "unit"),
         [
-            Column(MATTER, lambda row: _link_matter(row.matter)),
+            Column(MATTER, lambda row: _build_matter_cell(row.matter)),
             _build_number_column("matter__thread__number"),
             _build_community_column("place_path"),
             Column(UNIT, "unit__title", sort="unit__name"),
@@ -129,7 +131,7 @@ ROW_KINDS: dict[type[Model], RowKind] = {
             _build_day_column(_("结束日期"), "ended_at"),
         ],
     ),
-    Entry: RowKind(
+    Entry: RowListSpec(
         ("thread",),
         [
             Column(
@@ -143,19 +145,19 @@ ROW_KINDS: dict[type[Model], RowKind] = {
             _build_day_column(_("日期"), "at"),
         ],
     ),
-    Meeting: RowKind(
+    Meeting: RowListSpec(
         ("thread",),
         [
-            Column(_("会议"), lambda row: _link_meeting(row.title, row)),
+            Column(_("会议"), lambda row: _build_meeting_cell(row.title, row)),
             _build_number_column("thread__number"),
             _build_community_column("place_path"),
             _build_day_column(_("日期"), "starts_at"),
         ],
     ),
-    AgendaItem: RowKind(
+    AgendaItem: RowListSpec(
         ("meeting__thread",),
         [
-            Column(_("议题"), lambda row: _link_meeting(row.title, row.meeting, row.disposition)),
+            Column(_("议题"), lambda row: _build_meeting_cell(row.title, row.meeting, row.disposition)),
             _build_number_column("meeting__thread__number"),
             Column(_("结果"), "disposition", shown=False),
             _build_day_column(_("日期"), "meeting__starts_at"),

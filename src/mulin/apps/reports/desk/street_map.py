@@ -10,15 +10,15 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext as _
 from django.utils.translation import npgettext
 
-from mulin.apps.reports.desk.month import asked
-from mulin.apps.reports.map_svg import svg
+from mulin.apps.reports.desk.month import parse_report_scope
+from mulin.apps.reports.map_svg import render_map_svg
 from mulin.apps.reports.models import Topic
-from mulin.apps.reports.queries.month import figures
+from mulin.apps.reports.queries.month import get_month_figures
 from mulin.apps.reports.queries.month_report import TOPICS
 from mulin.apps.reports.queries.overview import OFFICE
-from mulin.apps.reports.rules.map_drawing import Shown, drawing, steps
+from mulin.apps.reports.rules.map_drawing import MapCommunity, build_map_legend, lay_out_community_map
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.month import read
+from mulin.apps.voice.rules.month import parse_month
 from mulin.core import gate
 from mulin.core.bars import render_bar_list
 from mulin.core.pages import Request, declare_page_access
@@ -26,19 +26,19 @@ from mulin.core.records.days import to_local_date
 
 
 @declare_page_access(verb=OFFICE)
-def street_map(request: Request) -> HttpResponse:
+def show_street_map(request: Request) -> HttpResponse:
     """Show a month's matters per community on a map, with hot topics, for one category or all."""
     viewer = request.viewer
     wanted = request.GET.get("month", "")
     now = timezone.now()
-    text = wanted if read(wanted) else f"{to_local_date(now):%Y-%m}"
-    month, _place, places = asked(request, text)
+    text = wanted if parse_month(wanted) else f"{to_local_date(now):%Y-%m}"
+    month, _place, places = parse_report_scope(request, text)
     category = request.GET.get("category", "")
-    category = category if category in categories.names() else ""
-    found = figures(month, now=now)
+    category = category if category in categories.get_current_category_names() else ""
+    found = get_month_figures(month, now=now)
     rows = reverse("reports:month_rows", args=[month.text, "opened"])
     shown = [
-        Shown(
+        MapCommunity(
             place.path,
             place.title,
             found.get_count("opened", place=place.path, key=category),
@@ -52,12 +52,12 @@ def street_map(request: Request) -> HttpResponse:
     context = {
         "month": month,
         "category": category,
-        "categories": categories.names(),
-        "drawing": svg(
-            drawing(shown, [(number, topic.place_path) for number, topic in enumerate(topics, 1)]),
+        "categories": categories.get_current_category_names(),
+        "drawing": render_map_svg(
+            lay_out_community_map(shown, [(number, topic.place_path) for number, topic in enumerate(topics, 1)]),
             _("各社区的位置和件数；同样的数在下面"),
         ),
-        "steps": steps(max((one.n for one in shown), default=0)),
+        "steps": build_map_legend(max((one.n for one in shown), default=0)),
         "topics": topics,
         "bars": render_bar_list(
             ((one.name, one.n, one.link) for one in shown), lambda n: npgettext("数字后面", "件", "件", n)

@@ -11,7 +11,7 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.actions import topics
-from mulin.apps.reports.desk.figure_rows import link_overview
+from mulin.apps.reports.desk.figure_rows import build_overview_link
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.models import Voice
 from mulin.core import gate, jobs
@@ -23,7 +23,7 @@ TITLE, NO_WORDS = _("热点问题"), _("（没有共同的词）")
 
 
 @declare_page_access(verb="matter.steer", post=True)
-def overview(request: Request) -> HttpResponse:
+def list_hot_topics(request: Request) -> HttpResponse:
     """List the hot topics, hottest first. They quote private texts, so there is no export."""
     viewer, now = request.viewer, timezone.now()
 
@@ -35,8 +35,8 @@ def overview(request: Request) -> HttpResponse:
     note = _("系统每晚分析近一年的诉求，至少 %(n)s 人反映同一件事才算热点。热度按人数计，越近越高；不对外公开。")
     listing = Listing(
         title=TITLE,
-        subtitle=_("至少 %(n)s 人反映的同一件事，仅街道可见") % {"n": topics.FEWEST},
-        parent=link_overview(viewer),
+        subtitle=_("至少 %(n)s 人反映的同一件事，仅街道可见") % {"n": topics.MIN_PEOPLE},
+        parent=build_overview_link(viewer),
         rows=gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list"),
         filters=[SearchFilter(_("关键词或地点"), ["words", "place"]), DateFilter(_("最近反映"), "last_at__date")],
         columns=[
@@ -48,7 +48,7 @@ def overview(request: Request) -> HttpResponse:
             Column(_("热度"), "warmth", sort="heat", numeric=True),
             Column(_("分析时间"), "made_at"),
         ],
-        actions={"gather": Action(_("重新分析"), gather, note=note % {"n": topics.FEWEST}, success="")},
+        actions={"gather": Action(_("重新分析"), gather, note=note % {"n": topics.MIN_PEOPLE}, success="")},
         primary="gather",
         default_post="gather",
         export=None,
@@ -57,13 +57,13 @@ def overview(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _link_request(voice: Voice) -> Cell:
+def _build_voice_cell(voice: Voice) -> Cell:
     number = voice.thread.number
     return Cell(Truncator(voice.words.text).chars(80), reverse("voice:voice_desk", args=[number]), number)
 
 
 @declare_page_access(verb="matter.steer")
-def one(request: Request, name: uuid.UUID) -> HttpResponse:
+def list_topic_voices(request: Request, name: uuid.UUID) -> HttpResponse:
     """List the voices of a hot topic that the viewer may read."""
     viewer = request.viewer
     topic = gate.get_visible_or_404(Topic.objects.all(), viewer, "read", uuid=name)
@@ -76,7 +76,7 @@ def one(request: Request, name: uuid.UUID) -> HttpResponse:
         rows=rows.order_by("-heard_at", "-pk"),
         filters=[DateFilter(_("反映日期"), "heard_at__date")],
         columns=[
-            Column(_("诉求内容"), _link_request),
+            Column(_("诉求内容"), _build_voice_cell),
             Column(_("地点"), "place__title", sort="place_path"),
             Column(_("反映日期"), lambda row: to_local_date(row.heard_at), sort="heard_at"),
             Column(_("状态"), lambda row: row.get_state_display(), sort="state"),

@@ -11,13 +11,13 @@ from django.db.models import Count, F, Max, Min, Q, QuerySet
 from django.db.models.functions import TruncDate, TruncMonth
 
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.rules.brief import COUNTS, Compared, compare
+from mulin.apps.reports.rules.brief import COUNTS, ComparedFigure, compare_with_published
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice, VoiceLink
 from mulin.apps.voice.queries import categories, rates
-from mulin.apps.voice.queries.rates import Three
+from mulin.apps.voice.queries.rates import RateSet
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import Which
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.rates import RateKind
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path, get_community_title
@@ -26,10 +26,10 @@ from mulin.core.records.models import Entry
 
 QUOTES, EVENTS, MONTHS = 12, 60, 24
 RESULTS = {
-    "solved": Q(result=Result.SOLVED),
-    "not_solved": Q(result__in=[Result.NOT_SOLVED, Result.AGAIN, Result.EXPLAINED]),
-    "unjudged": Q(result=Result.UNJUDGED),
-    "running": Q(result=Result.RUNNING),
+    "solved": Q(result=RoundResult.SOLVED),
+    "not_solved": Q(result__in=[RoundResult.NOT_SOLVED, RoundResult.AGAIN, RoundResult.EXPLAINED]),
+    "unjudged": Q(result=RoundResult.UNJUDGED),
+    "running": Q(result=RoundResult.RUNNING),
 }
 PROMISES = {
     "promised": Q(),
@@ -37,43 +37,43 @@ PROMISES = {
     "late": Q(delivered_at__isnull=False, delivered_on__gt=F("due_on")),
     "dropped": Q(dropped_at__isnull=False),
 }
-SPOKEN = {"voices": Q(), "people": Q(speaker__isnull=False), "nameless": Q(speaker__isnull=True)}
+VOICE_FILTERS = {"voices": Q(), "people": Q(speaker__isnull=False), "nameless": Q(speaker__isnull=True)}
 
 
-def briefs(viewer: Viewer, purpose: str) -> QuerySet[Brief]:
+def list_visible_briefs(viewer: Viewer, purpose: str) -> QuerySet[Brief]:
     """Return the briefs that the viewer may see: drafts first, then the most recently published."""
     rows = Brief.objects.select_related("thread", "place").order_by(F("published_at").desc(nulls_first=True), "-pk")
     return gate.filter_visible(rows, viewer, purpose)
 
 
-def matters_of(brief: Brief) -> QuerySet[Matter]:
+def list_brief_matters(brief: Brief) -> QuerySet[Matter]:
     """Return a brief's matters, oldest first."""
     return Matter.objects.filter(briefs=brief).select_related("thread", "holder").order_by("opened_at", "pk")
 
 
-def voices_of(brief: Brief) -> QuerySet[Voice]:
+def list_brief_voices(brief: Brief) -> QuerySet[Voice]:
     """Return the distinct voices of a brief's matters, without withdrawn ones."""
     rows = Voice.objects.filter(links__matter__briefs=brief, links__undone_at=None)
     return rows.exclude(state__in=Voice.GONE).distinct()
 
 
-def cited(brief: Brief) -> list[list[str | int]]:
+def list_cited_entries(brief: Brief) -> list[list[str | int]]:
     """Return [reference number, sequence number, hash] of the latest entry of each matter in a brief."""
     last = Entry.objects.filter(thread__matter__briefs=brief).order_by().values("thread").annotate(last=Max("seq"))
     rows = Entry.objects.filter(seq__in=last.values("last")).order_by("seq")
     return [[*row] for row in rows.values_list("thread__number", "seq", "hash")]
 
 
-def _promises(brief: Brief) -> QuerySet[Commitment]:
+def _list_brief_commitments(brief: Brief) -> QuerySet[Commitment]:
     return Commitment.objects.filter(matter__briefs=brief).annotate(delivered_on=TruncDate("delivered_at"))
 
 
-def _rounds(brief: Brief) -> QuerySet[Round]:
-    return Round.objects.filter(matter__briefs=brief).exclude(result=Result.MERGED)
+def _list_brief_rounds(brief: Brief) -> QuerySet[Round]:
+    return Round.objects.filter(matter__briefs=brief).exclude(result=RoundResult.MERGED)
 
 
 @dataclass(frozen=True)
-class Event:
+class TimelineEvent:
     """One event on a brief's timeline."""
 
     day: date
@@ -97,7 +97,7 @@ class Attempt:
 
 
 @dataclass(frozen=True)
-class Tried:
+class MatterAttempts:
     """A matter with all the attempts to solve it."""
 
     matter: Matter
@@ -105,19 +105,19 @@ class Tried:
 
 
 @dataclass(frozen=True)
-class Counted:
+class BriefEvidence:
     """The current figures and evidence of a brief's matters; `months` covers at most 24 months."""
 
     matters: list[Matter]
     figures: dict[str, int]
-    compared: list[Compared]
+    compared: list[ComparedFigure]
     places: list[tuple[str, str, int]]
     categories: list[tuple[str, str, int]]
-    three: Three
+    three: RateSet
     first: datetime | None
     months: list[tuple[Month, int]]
-    tried: list[Tried]
-    events: list[Event]
+    tried: list[MatterAttempts]
+    events: list[TimelineEvent]
     quotes: list[Voice]
 
     @property
@@ -126,18 +126,20 @@ class Counted:
         return any(row.changed for row in self.compared)
 
 
-def counted(brief: Brief, *, now: datetime) -> Counted:
+def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     """Compute all of a brief's figures and evidence in a fixed number of queries."""
-    matters = list(matters_of(brief))
-    spoken = voices_of(brief).aggregate(
+    matters = list(list_brief_matters(brief))
+    spoken = list_brief_voices(brief).aggregate(
         voices=Count("pk", distinct=True),
         people=Count("speaker", distinct=True),
-        nameless=Count("pk", distinct=True, filter=SPOKEN["nameless"]),
+        nameless=Count("pk", distinct=True, filter=VOICE_FILTERS["nameless"]),
         first=Min("heard_at"),
     )
     first: datetime | None = spoken.pop("first")
-    promises = list(_promises(brief).select_related("owner", "matter__thread").order_by("promised_at", "pk"))
-    rounds = list(_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk"))
+    promises = list(
+        _list_brief_commitments(brief).select_related("owner", "matter__thread").order_by("promised_at", "pk")
+    )
+    rounds = list(_list_brief_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk"))
     results = Counter(row.result for row in rounds)
     figures = {
         "matters": len(matters),
@@ -146,34 +148,38 @@ def counted(brief: Brief, *, now: datetime) -> Counted:
         "delivered": sum(row.delivered_at is not None for row in promises),
         "late": sum(row.delivered_at is not None and to_local_date(row.delivered_at) > row.due_on for row in promises),
         "dropped": sum(row.dropped_at is not None for row in promises),
-        "solved": results[Result.SOLVED],
-        "not_solved": results[Result.NOT_SOLVED] + results[Result.AGAIN] + results[Result.EXPLAINED],
-        "unjudged": results[Result.UNJUDGED],
-        "running": results[Result.RUNNING],
+        "solved": results[RoundResult.SOLVED],
+        "not_solved": results[RoundResult.NOT_SOLVED] + results[RoundResult.AGAIN] + results[RoundResult.EXPLAINED],
+        "unjudged": results[RoundResult.UNJUDGED],
+        "running": results[RoundResult.RUNNING],
     }
     at = Counter(get_community_path(row.place_path) for row in matters)
     about = Counter(row.category for row in matters)
-    quotes = voices_of(brief).filter(words_public=True, words__shredded_at=None).select_related("words", "thread")
-    return Counted(
+    quotes = (
+        list_brief_voices(brief).filter(words_public=True, words__shredded_at=None).select_related("words", "thread")
+    )
+    return BriefEvidence(
         matters=matters,
         figures=figures,
-        compared=compare(brief.counted.get("figures", {}), figures),
+        compared=compare_with_published(brief.counted.get("figures", {}), figures),
         places=sorted(
             ((path, get_community_title(path), n) for path, n in at.items()), key=lambda one: (-one[2], one[0])
         ),
-        categories=[(code, categories.name(code), n) for code, n in about.most_common()],
-        three=rates.of(_rounds(brief), now=now, least=rates.least_on(to_local_date(now))),
+        categories=[(code, categories.get_category_name(code), n) for code, n in about.most_common()],
+        three=rates.compute_rates_of_rounds(
+            _list_brief_rounds(brief), now=now, least=rates.get_minimum_sample_on(to_local_date(now))
+        ),
         first=first,
-        months=_months(brief),
-        tried=_tried(matters, promises, rounds),
-        events=_events(brief, promises, rounds),
+        months=_count_voices_by_month(brief),
+        tried=_group_attempts_by_matter(matters, promises, rounds),
+        events=_build_timeline_events(brief, promises, rounds),
         quotes=list(quotes.order_by("heard_at", "pk")[:QUOTES]),
     )
 
 
-def _months(brief: Brief) -> list[tuple[Month, int]]:
+def _count_voices_by_month(brief: Brief) -> list[tuple[Month, int]]:
     """Count a brief's voices per month, from the first to the last, with zero for quiet months between."""
-    by = voices_of(brief).order_by().annotate(month=TruncMonth("heard_at", tzinfo=ZONE)).values_list("month")
+    by = list_brief_voices(brief).order_by().annotate(month=TruncMonth("heard_at", tzinfo=ZONE)).values_list("month")
     found = {int(f"{at:%Y%m}"): n for at, n in by.annotate(n=Count("pk", distinct=True))}
     months: list[tuple[Month, int]] = []
     number = min(found, default=0)
@@ -183,7 +189,9 @@ def _months(brief: Brief) -> list[tuple[Month, int]]:
     return months[-MONTHS:]
 
 
-def _tried(matters: list[Matter], promises: list[Commitment], rounds: list[Round]) -> list[Tried]:
+def _group_attempts_by_matter(
+    matters: list[Matter], promises: list[Commitment], rounds: list[Round]
+) -> list[MatterAttempts]:
     promised: dict[tuple[int, int], list[Commitment]] = {}
     for row in promises:
         promised.setdefault((row.matter_id, row.round), []).append(row)
@@ -191,31 +199,35 @@ def _tried(matters: list[Matter], promises: list[Commitment], rounds: list[Round
     for one in rounds:
         those = promised.get((one.matter_id, one.number), [])
         made = [Attempt(row.owner.title, row, one.result) for row in those]
-        if not those and one.result != Result.RUNNING:
+        if not those and one.result != RoundResult.RUNNING:
             made = [Attempt(one.unit.title, None, one.result)]
         attempts.setdefault(one.matter_id, []).extend(made)
-    return [Tried(matter, attempts[matter.pk]) for matter in matters if attempts.get(matter.pk)]
+    return [MatterAttempts(matter, attempts[matter.pk]) for matter in matters if attempts.get(matter.pk)]
 
 
-def _events(brief: Brief, promises: list[Commitment], rounds: list[Round]) -> list[Event]:
+def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: list[Round]) -> list[TimelineEvent]:
     links = VoiceLink.objects.filter(matter__briefs=brief, undone_at=None).exclude(voice__state__in=Voice.GONE)
     first = links.select_related("voice", "matter__thread").order_by("voice__heard_at", "matter__opened_at", "pk")[:1]
-    events = [Event(to_local_date(link.voice.heard_at), "heard", link.matter) for link in first]
+    events = [TimelineEvent(to_local_date(link.voice.heard_at), "heard", link.matter) for link in first]
     for row in promises:
-        events.append(Event(to_local_date(row.promised_at), "promised", row.matter, row.what))
+        events.append(TimelineEvent(to_local_date(row.promised_at), "promised", row.matter, row.what))
         if row.delivered_at:
-            events.append(Event(to_local_date(row.delivered_at), "delivered", row.matter, row.what))
-    events += [Event(to_local_date(row.ended_at), "judged", row.matter, row.result) for row in rounds if row.ended_at]
+            events.append(TimelineEvent(to_local_date(row.delivered_at), "delivered", row.matter, row.what))
+    events += [
+        TimelineEvent(to_local_date(row.ended_at), "judged", row.matter, row.result) for row in rounds if row.ended_at
+    ]
     return sorted(events, key=lambda event: event.day)[:EVENTS]
 
 
-def rate_rows(brief: Brief, which: Which, part: str, *, now: datetime) -> QuerySet[Round]:
+def list_brief_rate_rounds(brief: Brief, which: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
     """Return the rounds counted in one part of a brief's rate."""
-    found = _rounds(brief).filter(rates.parts(which, now)[part])
+    found = _list_brief_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
     return found.select_related("matter__thread", "unit").order_by("started_at", "pk")
 
 
-def rows(brief: Brief, what: str, *, place: str = "", category: str = "", month: int = 0) -> QuerySet[Any]:
+def list_brief_figure_rows(
+    brief: Brief, what: str, *, place: str = "", category: str = "", month: int = 0
+) -> QuerySet[Any]:
     """Return the matters, voices, commitments or rounds that one figure of a brief counts.
 
     Raises
@@ -224,11 +236,11 @@ def rows(brief: Brief, what: str, *, place: str = "", category: str = "", month:
         There is no figure of that name.
     """
     if what == "matters":
-        found = matters_of(brief)
+        found = list_brief_matters(brief)
         found = found.filter(place_path__below=place) if place else found
         return found.filter(category=category) if category else found
-    if what in SPOKEN or what == "first":
-        spoken = voices_of(brief).filter(SPOKEN.get(what, Q()))
+    if what in VOICE_FILTERS or what == "first":
+        spoken = list_brief_voices(brief).filter(VOICE_FILTERS.get(what, Q()))
         if what == "people":  # one row each: the first she said
             firsts = spoken.order_by().values("speaker").annotate(first=Min("pk")).values("first")
             spoken = Voice.objects.filter(pk__in=firsts)
@@ -237,8 +249,13 @@ def rows(brief: Brief, what: str, *, place: str = "", category: str = "", month:
         spoken = spoken.select_related("thread").order_by("heard_at", "pk")
         return spoken[:1] if what == "first" else spoken
     if what in PROMISES:
-        promises = _promises(brief).filter(PROMISES[what])
+        promises = _list_brief_commitments(brief).filter(PROMISES[what])
         return promises.select_related("matter__thread", "owner").order_by("promised_at", "pk")
     if what in COUNTS:
-        return _rounds(brief).filter(RESULTS[what]).select_related("matter__thread", "unit").order_by("started_at")
+        return (
+            _list_brief_rounds(brief)
+            .filter(RESULTS[what])
+            .select_related("matter__thread", "unit")
+            .order_by("started_at")
+        )
     raise LookupError(what)

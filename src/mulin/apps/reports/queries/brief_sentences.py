@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.queries.brief import Counted
-from mulin.apps.voice.rules.rates import Rate, Which
+from mulin.apps.reports.queries.brief import BriefEvidence
+from mulin.apps.voice.rules.rates import Rate, RateKind
 from mulin.core.records.days import to_local_date
 
 GOOD, ALL, SILENT = "good", "all", "silent"
@@ -59,7 +59,7 @@ class Sentence:
         return _("，").join([self.lead.text, *(clause.text for clause in self.rest)]) + _("。")
 
 
-def sentences(brief: Brief, found: Counted) -> list[Sentence]:
+def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
     """Build a brief's sentences on voices, commitments, results, timeliness and satisfaction, if not empty."""
     published = brief.counted
     then, rates = published.get("figures", {}), published.get("rates", {})
@@ -68,7 +68,7 @@ def sentences(brief: Brief, found: Counted) -> list[Sentence]:
     def part(words: str, what: str) -> Clause:
         return Clause(words, what, figures[what], then.get(what))
 
-    def of(which: Which, words: str, place: int, what: str) -> Clause:
+    def of(which: RateKind, words: str, place: int, what: str) -> Clause:
         rate = dict(found.three.named())[which]
         was = rates[which][place] if which in rates else None
         return Clause(words, f"{which}-{what}", (rate.good, rate.n, rate.silent)[place], was)
@@ -76,7 +76,7 @@ def sentences(brief: Brief, found: Counted) -> list[Sentence]:
     answered, solved, satisfied = found.three
     n = figures
     first, *others = [
-        _counted(
+        _build_sentence(
             part(ngettext("件事", "件事", n["matters"]), "matters"),
             [
                 part(ngettext("一共说了 %(n)d 次", "一共说了 %(n)d 次", n["voices"]) % {"n": n["voices"]}, "voices"),
@@ -90,10 +90,10 @@ def sentences(brief: Brief, found: Counted) -> list[Sentence]:
                     % {"n": n["nameless"]},
                     "nameless",
                 ),
-                *_first(found),
+                *_build_first_voice_clause(found),
             ],
         ),
-        _counted(
+        _build_sentence(
             part(ngettext("次有单位答应办", "次有单位答应办", n["promised"]), "promised"),
             [
                 part(_("办完 %(n)d 次") % {"n": n["delivered"]}, "delivered"),
@@ -101,46 +101,51 @@ def sentences(brief: Brief, found: Counted) -> list[Sentence]:
                 part(_("答应了又没有办 %(n)d 次") % {"n": n["dropped"]}, "dropped"),
             ],
         ),
-        _counted(
-            of(Which.SOLVED, ngettext("次评为解决了", "次评为解决了", solved.good), 0, GOOD),
+        _build_sentence(
+            of(RateKind.SOLVED, ngettext("次评为解决了", "次评为解决了", solved.good), 0, GOOD),
             [
-                of(Which.SOLVED, _share(_("有人评的 %(n)s 次") % {"n": solved.n}, solved), 1, ALL),
+                of(RateKind.SOLVED, _append_percentage(_("有人评的 %(n)s 次") % {"n": solved.n}, solved), 1, ALL),
                 part(_("没有解决 %(n)d 次") % {"n": n["not_solved"]}, "not_solved"),
                 part(_("没有人来评 %(n)d 次") % {"n": n["unjudged"]}, "unjudged"),
                 part(_("还在办 %(n)d 次") % {"n": n["running"]}, "running"),
             ],
         ),
-        _counted(
-            of(Which.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), 0, GOOD),
+        _build_sentence(
+            of(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), 0, GOOD),
             [
-                of(Which.ANSWERED, _share(_("该答复的 %(n)s 次") % {"n": answered.n}, answered), 1, ALL),
-                of(Which.ANSWERED, _("一直没有答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
+                of(RateKind.ANSWERED, _append_percentage(_("该答复的 %(n)s 次") % {"n": answered.n}, answered), 1, ALL),
+                of(RateKind.ANSWERED, _("一直没有答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
             ],
         ),
-        _counted(
-            of(Which.SATISFIED, ngettext("次过半的人满意", "次过半的人满意", satisfied.good), 0, GOOD),
+        _build_sentence(
+            of(RateKind.SATISFIED, ngettext("次过半的人满意", "次过半的人满意", satisfied.good), 0, GOOD),
             [
-                of(Which.SATISFIED, _share(_("了结后有人评的 %(n)s 次") % {"n": satisfied.n}, satisfied), 1, ALL),
-                of(Which.SATISFIED, _("没有人说 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
+                of(
+                    RateKind.SATISFIED,
+                    _append_percentage(_("了结后有人评的 %(n)s 次") % {"n": satisfied.n}, satisfied),
+                    1,
+                    ALL,
+                ),
+                of(RateKind.SATISFIED, _("没有人说 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
             ],
         ),
     ]
     return [first, *(one for one in others if one.rest or one.lead.n or one.lead.changed)]
 
 
-def _counted(lead: Clause, rest: Iterable[Clause]) -> Sentence:
+def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
     """Build a sentence, omitting any clause after the first whose figure is and was zero."""
     return Sentence(str(lead.n), lead, tuple(clause for clause in rest if clause.n or clause.changed))
 
 
-def _first(found: Counted) -> list[Clause]:
+def _build_first_voice_clause(found: BriefEvidence) -> list[Clause]:
     if found.first is None:
         return []
     day = dateformat.format(to_local_date(found.first), _("Y年n月j日"))
     return [Clause(_("最早一次说于 %(day)s") % {"day": day}, "first", 1)]
 
 
-def _share(words: str, rate: Rate) -> str:
+def _append_percentage(words: str, rate: Rate) -> str:
     if not rate.n:
         return words
     few = _("%(words)s（太少，不算比例）") % {"words": words}

@@ -15,18 +15,18 @@ from django.db.models.expressions import Combinable
 
 from mulin.apps.voice.models import Channel, Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.counted import community, once
+from mulin.apps.voice.queries.counted import cache_count, select_community_path
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records.models import Entry
 
-NOT_SOLVED = (Result.NOT_SOLVED, Result.AGAIN, Result.EXPLAINED)
+NOT_SOLVED = (RoundResult.NOT_SOLVED, RoundResult.AGAIN, RoundResult.EXPLAINED)
 
 
-class Kind(NamedTuple):
+class FigureType(NamedTuple):
     """A type of monthly figure: its queryset, place lookup, breakdown key and ordering column."""
 
     rows: Callable[[Month, datetime], QuerySet[Any]]
@@ -39,96 +39,109 @@ class Kind(NamedTuple):
         return F(self.by) if isinstance(self.by, str) else self.by(month)
 
 
-def _during(column: str, month: Month) -> Q:
+def _match_within_month(column: str, month: Month) -> Q:
     return Q(**{f"{column}__gte": month.start, f"{column}__lt": month.end})
 
 
-def heard_during(month: Month) -> Q:
+def match_voices_in_month(month: Month) -> Q:
     """Return the filter for the voices that count in a month.
 
     A paper report entered after its month has ended counts in the month of entry; an import from another
     system keeps its own dates.
     """
     imported = Q(channel=Channel.IMPORT)
-    counted = (imported & _during("heard_at", month)) | (~imported & _during("recorded_at", month))
+    counted = (imported & _match_within_month("heard_at", month)) | (
+        ~imported & _match_within_month("recorded_at", month)
+    )
     return counted & ~Q(state=Voice.State.MISTAKE)
 
 
-def _heard(month: Month, _now: datetime) -> QuerySet[Voice]:
-    return Voice.objects.filter(heard_during(month)).annotate(heard_in=as_of.place(month.end))
+def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
+    return Voice.objects.filter(match_voices_in_month(month)).annotate(heard_in=as_of.select_voice_place_at(month.end))
 
 
-def _ended(*results: str) -> Callable[[Month, datetime], QuerySet[Any]]:
+def _build_ended_rounds_query(*results: str) -> Callable[[Month, datetime], QuerySet[Any]]:
     return lambda month, _now: (
         Round.objects.filter(end_month=month.number)
-        .annotate(stood=as_of.result(month.end))
+        .annotate(stood=as_of.select_round_result_at(month.end))
         .filter(stood__in=[*map(str, results)])
     )
 
 
-def _late(month: Month, now: datetime) -> QuerySet[Matter]:
+def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
     """Return the matters overdue now or, for a past month, overdue at its end."""
     if month.end <= now:
-        return Matter.objects.filter(thread__in=[*as_of.late(month.end)])
+        return Matter.objects.filter(thread__in=[*as_of.find_overdue_at(month.end)])
     return Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now)
 
 
 KINDS = {
-    "heard": Kind(_heard, "heard_in", "channel", "heard_at"),
-    "about": Kind(
-        lambda m, now: _heard(m, now).filter(
+    "heard": FigureType(_list_month_voices, "heard_in", "channel", "heard_at"),
+    "about": FigureType(
+        lambda m, now: _list_month_voices(m, now).filter(
             Q(links__undone_at=None) | Q(links__undone_at__gte=m.end), links__at__lt=m.end
         ),
         "heard_in",
-        lambda m: as_of.category(m.end, "links__matter"),
+        lambda m: as_of.select_category_at(m.end, "links__matter"),
         "heard_at",
     ),
-    "opened": Kind(
-        lambda m, _now: Matter.objects.filter(~as_of.merged(m.end), _during("opened_at", m)),
+    "opened": FigureType(
+        lambda m, _now: Matter.objects.filter(~as_of.match_merged_before(m.end), _match_within_month("opened_at", m)),
         "place_path",
-        lambda m: as_of.category(m.end),
+        lambda m: as_of.select_category_at(m.end),
         "opened_at",
     ),
-    "promised": Kind(
-        lambda m, _now: Commitment.objects.filter(_during("promised_at", m)), "matter__place_path", "", "promised_at"
+    "promised": FigureType(
+        lambda m, _now: Commitment.objects.filter(_match_within_month("promised_at", m)),
+        "matter__place_path",
+        "",
+        "promised_at",
     ),
-    "delivered": Kind(
-        lambda m, _now: Commitment.objects.filter(_during("delivered_at", m)), "matter__place_path", "", "delivered_at"
+    "delivered": FigureType(
+        lambda m, _now: Commitment.objects.filter(_match_within_month("delivered_at", m)),
+        "matter__place_path",
+        "",
+        "delivered_at",
     ),
-    "solved": Kind(_ended(Result.SOLVED), "place_path", "", "ended_at"),
-    "not_solved": Kind(_ended(*NOT_SOLVED), "place_path", "", "ended_at"),
-    "unjudged": Kind(_ended(Result.UNJUDGED), "place_path", "", "ended_at"),
-    "reopened": Kind(
-        lambda m, _now: Round.objects.filter(_during("started_at", m), number__gt=1).exclude(
-            result=Result.MERGED, ended_at__lt=m.end
+    "solved": FigureType(_build_ended_rounds_query(RoundResult.SOLVED), "place_path", "", "ended_at"),
+    "not_solved": FigureType(_build_ended_rounds_query(*NOT_SOLVED), "place_path", "", "ended_at"),
+    "unjudged": FigureType(_build_ended_rounds_query(RoundResult.UNJUDGED), "place_path", "", "ended_at"),
+    "reopened": FigureType(
+        lambda m, _now: Round.objects.filter(_match_within_month("started_at", m), number__gt=1).exclude(
+            result=RoundResult.MERGED, ended_at__lt=m.end
         ),
         "place_path",
         "",
         "started_at",
     ),
-    "late": Kind(_late, "place_path", "", "due_at"),
-    "raised": Kind(
-        lambda m, _now: Entry.objects.filter(_during("at", m), verb="late_told"), "thread__place_path", "", "at"
+    "late": FigureType(_list_overdue_matters, "place_path", "", "due_at"),
+    "raised": FigureType(
+        lambda m, _now: Entry.objects.filter(_match_within_month("at", m), verb="late_told"),
+        "thread__place_path",
+        "",
+        "at",
     ),
-    "urged": Kind(lambda m, _now: Entry.objects.filter(_during("at", m), verb="urged"), "thread__place_path", "", "at"),
-    "watched": Kind(
+    "urged": FigureType(
+        lambda m, _now: Entry.objects.filter(_match_within_month("at", m), verb="urged"), "thread__place_path", "", "at"
+    ),
+    "watched": FigureType(
         lambda m, _now: Matter.objects.filter(
-            thread__in=Entry.objects.filter(_during("at", m), verb="watched").values("thread")
+            thread__in=Entry.objects.filter(_match_within_month("at", m), verb="watched").values("thread")
         ),
         "place_path",
         "",
         "opened_at",
     ),
-    "decided": Kind(
+    "decided": FigureType(
         lambda m, _now: AgendaItem.objects.filter(
-            _during("meeting__starts_at", m), meeting__state__in=HELD_STATES, postponed=False
+            _match_within_month("meeting__starts_at", m), meeting__state__in=HELD_STATES, postponed=False
         ).exclude(disposition=""),
         "meeting__place_path",
         "",
         "meeting__starts_at",
     ),
-    "meetings": Kind(
-        lambda m, _now: Meeting.objects.filter(_during("starts_at", m), state__in=HELD_STATES),
+    "meetings": FigureType(
+        lambda m, _now: Meeting.objects.filter(_match_within_month("starts_at", m), state__in=HELD_STATES),
         "place_path",
         "",
         "starts_at",
@@ -136,15 +149,15 @@ KINDS = {
 }
 
 
-def _in(kind: Kind, month: Month, now: datetime) -> QuerySet[Any]:
+def _list_rows_in_place(kind: FigureType, month: Month, now: datetime) -> QuerySet[Any]:
     found: QuerySet[Any] = kind.rows(month, now)
     return found.filter(**{f"{kind.path}__below": month.place}) if month.place else found
 
 
-def rows(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
+def list_counted_rows(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     """Return the rows that a monthly figure counts, newest first; overdue matters come longest overdue first."""
     kind = KINDS[what]
-    found = _in(kind, month, now)
+    found = _list_rows_in_place(kind, month, now)
     if key and kind.by:
         found = found.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     found = found.model._default_manager.filter(pk__in=found.values("pk"))  # noqa: SLF001 - each once
@@ -152,7 +165,7 @@ def rows(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     return ordered
 
 
-class Figures:
+class MonthFigures:
     """A month's counts by figure type, community and breakdown key; an empty community or key means all."""
 
     def __init__(self) -> None:
@@ -174,12 +187,12 @@ class Figures:
         return [key for key, _n in sorted(total, key=lambda one: (-one[1], one[0]))]
 
 
-def figures(month: Month, *wanted: str, now: datetime) -> Figures:
+def get_month_figures(month: Month, *wanted: str, now: datetime) -> MonthFigures:
     """Return the wanted figures of a month, or all, counted in one query at most once a minute."""
-    return once(lambda: count([month], wanted or tuple(KINDS), now)[0], month, wanted, now=now)
+    return cache_count(lambda: count_month_figures([month], wanted or tuple(KINDS), now)[0], month, wanted, now=now)
 
 
-def count(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list[Figures]:
+def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list[MonthFigures]:
     """Count the wanted figures of several months in one query."""
 
     def text(value: str) -> Value:
@@ -192,12 +205,12 @@ def count(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list
             named = {
                 "of_month": Value(month.number),
                 "figure": text(what),
-                "home": community(kind.path),
+                "home": select_community_path(kind.path),
                 "key": kind.build_breakdown_key(month) if kind.by else text(""),
             }
-            found = _in(kind, month, now).order_by().annotate(**named).values_list(*named)
+            found = _list_rows_in_place(kind, month, now).order_by().annotate(**named).values_list(*named)
             parts.append(found.annotate(n=Count("pk", distinct=what == "about")))
-    counted = {month.number: Figures() for month in months}
+    counted = {month.number: MonthFigures() for month in months}
     for number, what, home, key, n in parts[0].union(*parts[1:], all=True) if parts[1:] else parts[0]:
         counted[number].add(what, home, key, n)
     return list(counted.values())

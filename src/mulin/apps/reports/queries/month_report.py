@@ -16,13 +16,13 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.models import MonthNote, Topic
 from mulin.apps.reports.queries import month
-from mulin.apps.reports.queries.month import Figures
-from mulin.apps.reports.queries.topics import with_public_title
+from mulin.apps.reports.queries.month import MonthFigures
+from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.reports.rules.month import SECTIONS
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import as_of, categories, rates, urging
-from mulin.apps.voice.queries.counted import once
-from mulin.apps.voice.queries.rates import Narrow, Three
+from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.rates import RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -62,22 +62,32 @@ NAMES: dict[str, str | Promise] = {
     "urged": _("催办次数"),
     "watched": _("督办的事项"),
 }
-PARTED = {"channel": _("来源"), "category": _("类别")}
-ACROSS = ("heard", "opened", "promised", "delivered", "solved", "not_solved", "unjudged", "reopened", "late")
+BREAKDOWN_LABELS = {"channel": _("来源"), "category": _("类别")}
+COMMUNITY_TABLE_FIGURES = (
+    "heard",
+    "opened",
+    "promised",
+    "delivered",
+    "solved",
+    "not_solved",
+    "unjudged",
+    "reopened",
+    "late",
+)
 
 
 @lru_cache(4096)
-def _narrowed(place: str, key: str) -> str:
+def _encode_row_filter(place: str, key: str) -> str:
     return urlencode({"place": place, "key": key})
 
 
 @lru_cache(64)
-def _rows_of(month: str) -> str:
+def _build_rows_base_url(month: str) -> str:
     return reverse("reports:month", args=[month]) + "rows/"
 
 
 @dataclass(frozen=True)
-class Line:
+class ReportLine:
     """One figure of the monthly report, with its label, comparison values and drill-down filter."""
 
     label: str
@@ -91,29 +101,29 @@ class Line:
     @property
     def narrow(self) -> str:
         """Return the query string that selects the rows this figure counts."""
-        return _narrowed(self.place, self.key)
+        return _encode_row_filter(self.place, self.key)
 
     @property
     def named(self) -> str:
         """Return the figure's label, prefixed by its breakdown (channel or category) if it has one."""
-        return f"{PARTED[self.parted]} · {self.label}" if self.parted else self.label
+        return f"{BREAKDOWN_LABELS[self.parted]} · {self.label}" if self.parted else self.label
 
     def build_rows_url(self, month: Month) -> str:
         """Return the URL of the rows that this figure counts in a month."""
-        return f"{_rows_of(month.text)}{self.what}/?{self.narrow}"
+        return f"{_build_rows_base_url(month.text)}{self.what}/?{self.narrow}"
 
 
 @dataclass(frozen=True)
-class Section:
+class ReportSection:
     """One section of the monthly report, with its figures and the office's comment."""
 
     code: str
     title: str
-    lines: list[Line]
+    lines: list[ReportLine]
     note: MonthNote | None
 
 
-class Holder(NamedTuple):
+class OverdueUnit(NamedTuple):
     """A unit with overdue matters: their number and the one overdue longest."""
 
     name: str
@@ -122,20 +132,20 @@ class Holder(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Report:
+class MonthReport:
     """The complete monthly report of one community or of the whole sub-district."""
 
     month: Month
-    sections: list[Section]
-    across: list[tuple[str, list[Line]]]
-    three: Three
+    sections: list[ReportSection]
+    across: list[tuple[str, list[ReportLine]]]
+    three: RateSet
     late: list[Matter]
     topics: list[Topic]
     made_at: datetime
     communities: list[Place]
     heads: list[str]
-    compared: list[Three]  # the rates of last month and of a year ago
-    holders: list[Holder]
+    compared: list[RateSet]  # the rates of last month and of a year ago
+    holders: list[OverdueUnit]
     decided: list[AgendaItem]
 
     @property
@@ -143,11 +153,11 @@ class Report:
         """Return whether the month has ended, in which case the report shows nothing of today's state."""
         return self.month.end <= self.made_at
 
-    def get_total_line(self, what: str) -> Line:
+    def get_total_line(self, what: str) -> ReportLine:
         """Return a figure's total line, without breakdown."""
         return next(line for one in self.sections for line in one.lines if line.what == what and not line.parted)
 
-    def lines(self) -> Iterable[tuple[str, Line]]:
+    def lines(self) -> Iterable[tuple[str, ReportLine]]:
         """Yield every figure with its section code, the per-community figures last."""
         for section in self.sections:
             yield from ((section.code, line) for line in section.lines)
@@ -155,31 +165,35 @@ class Report:
             yield from (("places", line) for line in lines)
 
 
-def name(what: str, month: Month, now: datetime) -> str:
+def get_figure_label(what: str, month: Month, now: datetime) -> str:
     """Return a figure's label; for a past month, "overdue now" becomes "overdue at month end"."""
     return str(NAMES["late_then" if what == "late" and month.end <= now else what])
 
 
-def _line(counted: list[Figures], label: str, what: str, place: str, *, key: str = "", by: str = "") -> Line:
+def _build_report_line(
+    counted: list[MonthFigures], label: str, what: str, place: str, *, key: str = "", by: str = ""
+) -> ReportLine:
     n = [found.get_count(what, place=place, key=key) for found in counted]
     # A month without any record gives None, not zero: nothing is known about it.
     compared = tuple(one if found.found.total() else None for one, found in zip(n[1:], counted[1:], strict=True))
-    return Line(label, n[0], what, place, key, by, compared)
+    return ReportLine(label, n[0], what, place, key, by, compared)
 
 
-def _lines(counted: list[Figures], month: Month, now: datetime) -> dict[str, list[Line]]:
-    def whole(*names: str) -> list[Line]:
-        return [_line(counted, name(one, month, now), one, month.place) for one in names]
+def _build_section_lines(counted: list[MonthFigures], month: Month, now: datetime) -> dict[str, list[ReportLine]]:
+    def whole(*names: str) -> list[ReportLine]:
+        return [_build_report_line(counted, get_figure_label(one, month, now), one, month.place) for one in names]
 
     def keys(what: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
         return [*dict.fromkeys(key for found in counted for key in found.list_breakdown_keys(what))]
 
-    def parted(what: str, by: str, names: dict[str, str]) -> list[Line]:
-        return [_line(counted, names.get(key, key), what, month.place, key=key, by=by) for key in keys(what)]
+    def parted(what: str, by: str, names: dict[str, str]) -> list[ReportLine]:
+        return [
+            _build_report_line(counted, names.get(key, key), what, month.place, key=key, by=by) for key in keys(what)
+        ]
 
     channels = {code: str(label) for code, label in Channel.choices}
-    named = {key: categories.name(key) for what in ("about", "opened") for key in keys(what)}
+    named = {key: categories.get_category_name(key) for what in ("about", "opened") for key in keys(what)}
     return {
         "heard": [*whole("heard"), *parted("heard", "channel", channels), *parted("about", "category", named)],
         "doing": [*whole("opened"), *parted("opened", "category", named), *whole("promised", "delivered")],
@@ -193,76 +207,89 @@ def _lines(counted: list[Figures], month: Month, now: datetime) -> dict[str, lis
     }
 
 
-def _late(asked: Month, now: datetime) -> list[Matter]:
+def _list_overdue_with_follow_up(asked: Month, now: datetime) -> list[Matter]:
     """Return overdue matters, longest overdue first, annotated with `urged` (a count) and `watched`.
 
     For a past month, return the matters that were overdue at its end, in their state at that time.
     """
     urged = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=asked.end).values("thread")
     found = (
-        month.rows("late", asked, "", now=now)
+        month.list_counted_rows("late", asked, "", now=now)
         .select_related("thread", "holder")
         .defer("description")
-        .annotate(urged=Subquery(urged.annotate(n=Count("pk")).values("n")), watched=urging.watched(asked.end))
+        .annotate(
+            urged=Subquery(urged.annotate(n=Count("pk")).values("n")), watched=urging.match_supervised_matter(asked.end)
+        )
     )
-    return list(found) if asked.end > now else as_of.put_back(found, asked.end)
+    return list(found) if asked.end > now else as_of.restore_overdue_state(found, asked.end)
 
 
-def _holders(late: list[Matter]) -> list[Holder]:
+def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
     held: dict[int, list[Matter]] = {}
     for row in late:
         held.setdefault(row.holder_id, []).append(row)
-    return sorted((Holder(rows[0].holder.title, len(rows), rows[0]) for rows in held.values()), key=lambda one: -one.n)
+    return sorted(
+        (OverdueUnit(rows[0].holder.title, len(rows), rows[0]) for rows in held.values()), key=lambda one: -one.n
+    )
 
 
-def list_sections(viewer: Viewer) -> list[str]:
+def list_visible_sections(viewer: Viewer) -> list[str]:
     """Return the report sections that the viewer may read and comment on; hot topics are restricted."""
     return [code for code in SECTIONS if code != "topics" or viewer.can_somewhere("matter.steer")]
 
 
-def _topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
-    found = gate.filter_visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
+def _list_report_topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
+    found = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return (found.filter(place_path__below=place) if place else found)[:TOPICS]
 
 
-def _count(asked: Month, now: datetime) -> tuple[list[Figures], list[Three], list[AgendaItem]]:
+def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFigures], list[RateSet], list[AgendaItem]]:
     """Return the figures and rates of a month and its comparison months, and its decided agenda items."""
     months = [asked, *asked.compared]
-    narrows = [Narrow((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
-    as_of.late_at([one.end for one in months if one.end <= now])  # else each month asks for itself
-    counted = month.count(months, month.KINDS, now)
-    decided = month.rows("decided", asked, "", now=now).select_related("meeting__thread")
+    narrows = [RateScope((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
+    as_of.find_overdue_at_each([one.end for one in months if one.end <= now])  # else each month asks for itself
+    counted = month.count_month_figures(months, month.KINDS, now)
+    decided = month.list_counted_rows("decided", asked, "", now=now).select_related("meeting__thread")
     return (
         counted,
-        rates.several(narrows, now=now, least=rates.least_on(to_local_date(now))),
+        rates.compute_rates_for_scopes(narrows, now=now, least=rates.get_minimum_sample_on(to_local_date(now))),
         list(decided[:DECIDED])[::-1] if counted[0].get_count("decided") else [],
     )
 
 
-def report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> Report:
+def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
     """Build the monthly report in a fixed number of queries."""
     with register.pin_register_head(register.get_register_head()):
-        counted, three, decided = once(lambda: _count(asked, now), "report", asked, now=now)
-        late = _late(asked, now)
-        lines = _lines(counted, asked, now)
+        counted, three, decided = cache_count(lambda: _count_figures_and_rates(asked, now), "report", asked, now=now)
+        late = _list_overdue_with_follow_up(asked, now)
+        lines = _build_section_lines(counted, asked, now)
     notes = {row.section: row for row in MonthNote.objects.filter(month=asked.number, place_path=asked.place)}
-    heads = [name(one, asked, now) for one in ACROSS]
+    heads = [get_figure_label(one, asked, now) for one in COMMUNITY_TABLE_FIGURES]
     across = [
-        (place.title, [_line(counted, head, one, place.path) for head, one in zip(heads, ACROSS, strict=True)])
+        (
+            place.title,
+            [
+                _build_report_line(counted, head, one, place.path)
+                for head, one in zip(heads, COMMUNITY_TABLE_FIGURES, strict=True)
+            ],
+        )
         for place in places
         if not asked.place
     ]
-    return Report(
+    return MonthReport(
         month=asked,
-        sections=[Section(code, str(TITLES[code]), lines[code], notes.get(code)) for code in list_sections(viewer)],
+        sections=[
+            ReportSection(code, str(TITLES[code]), lines[code], notes.get(code))
+            for code in list_visible_sections(viewer)
+        ],
         across=across,
         three=three[0],
         late=late[:LATE],
-        topics=[] if asked.end <= now else list(_topics(viewer, asked.place)),
+        topics=[] if asked.end <= now else list(_list_report_topics(viewer, asked.place)),
         made_at=now,
         communities=places,
         heads=heads,
         compared=three[1:],
-        holders=_holders(late),
+        holders=_group_overdue_by_unit(late),
         decided=decided,
     )

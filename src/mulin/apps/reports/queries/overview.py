@@ -9,16 +9,16 @@ from typing import Any, NamedTuple
 
 from django.db.models import Case, Count, F, IntegerField, Min, Q, QuerySet, When
 
-from mulin.apps.reports.queries.figures import ON_TIME, Figure, build_figures
-from mulin.apps.reports.queries.month import heard_during
+from mulin.apps.reports.queries.figures import ON_TIME, FigureQuery, build_overview_figure_queries
+from mulin.apps.reports.queries.month import match_voices_in_month
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import rates
-from mulin.apps.voice.queries.counted import community, once
-from mulin.apps.voice.queries.matters import in_state, week_end
+from mulin.apps.voice.queries.counted import cache_count, select_community_path
+from mulin.apps.voice.queries.matters import build_state_condition, compute_week_end
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import Rate, months
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.rates import Rate, list_months_back
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
 
@@ -37,7 +37,9 @@ class Period:
     @classmethod
     def ending_now(cls, now: datetime, count: int) -> Period:
         """Return the period of `count` months that ends with the current month."""
-        return cls(tuple(Month(number) for number in reversed(months(int(f"{to_local_date(now):%Y%m}"), count))))
+        return cls(
+            tuple(Month(number) for number in reversed(list_months_back(int(f"{to_local_date(now):%Y%m}"), count)))
+        )
 
     @property
     def first_day(self) -> date:
@@ -116,20 +118,22 @@ class Overview:
         return sorted(found.items(), key=lambda one: (-one[1], one[0]))
 
 
-class _Counting:
+class _OverviewCounter:
     """The queries that fill one `Overview`."""
 
     def __init__(self, viewer: Viewer, place: str, span: int, now: datetime) -> None:
         self.viewer, self.place, self.now = viewer, place, now
         today = to_local_date(now)
-        self.figures = build_figures(today)
-        self.found = Overview(Period.ending_now(now, TREND_MONTHS), Period.ending_now(now, span), rates.least_on(today))
+        self.figures = build_overview_figure_queries(today)
+        self.found = Overview(
+            Period.ending_now(now, TREND_MONTHS), Period.ending_now(now, span), rates.get_minimum_sample_on(today)
+        )
 
     def scope(self, path: str = "place_path") -> Q:
         return Q(**{f"{path}__below": self.place}) if self.place else self.viewer.build_scope_filter(OFFICE, path)
 
-    def select_grouped_rows(self, figure: Figure) -> QuerySet[Any]:
-        group = F(figure.category) if self.place else community(figure.path)
+    def select_grouped_rows(self, figure: FigureQuery) -> QuerySet[Any]:
+        group = F(figure.category) if self.place else select_community_path(figure.path)
         rows: QuerySet[Any] = figure.rows.filter(self.scope(figure.path)).order_by().annotate(group=group)
         return rows
 
@@ -148,8 +152,8 @@ class _Counting:
         ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
         rows = self.select_grouped_rows(ended).filter(end_month__in=[month.number for month in self.found.year.months])
         for group, month, result, n in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
-            self.found.add("unjudged" if result == Result.UNJUDGED else "judged", group, n, month)
-            self.found.add("solved", group, n if result == Result.SOLVED else 0, month)
+            self.found.add("unjudged" if result == RoundResult.UNJUDGED else "judged", group, n, month)
+            self.found.add("solved", group, n if result == RoundResult.SOLVED else 0, month)
 
     def count_due_commitments(self) -> None:
         period = self.found.period
@@ -160,7 +164,10 @@ class _Counting:
 
     def count_open_matters(self) -> None:
         live = Matter.objects.filter(phase__in=[*LIVE])
-        states = {name: Count("pk", filter=in_state(name, self.now, week_end(self.now))) for name in STATES}
+        states = {
+            name: Count("pk", filter=build_state_condition(name, self.now, compute_week_end(self.now)))
+            for name in STATES
+        }
         rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=live))
         for group, *counts in rows.values_list("group").annotate(**states):
             for name, n in zip(STATES, counts, strict=True):
@@ -180,9 +187,9 @@ class _Counting:
 
     def count_requests(self) -> None:
         month, waits = self.found.year.months[-1], Q(state=Voice.State.WAITING)
-        rows = Voice.objects.filter(self.scope(), waits | heard_during(month)).order_by()
-        counted = rows.values_list(community(), "channel").annotate(
-            waiting=Count("pk", filter=waits), heard=Count("pk", filter=heard_during(month))
+        rows = Voice.objects.filter(self.scope(), waits | match_voices_in_month(month)).order_by()
+        counted = rows.values_list(select_community_path(), "channel").annotate(
+            waiting=Count("pk", filter=waits), heard=Count("pk", filter=match_voices_in_month(month))
         )
         for home, channel, waiting, heard in counted:
             self.found.add("waiting", home, waiting)
@@ -200,7 +207,7 @@ class _Counting:
         return self.found
 
 
-def count_overview(viewer: Viewer, *, place: str = "", span: int, now: datetime) -> Overview:
+def compute_overview(viewer: Viewer, *, place: str = "", span: int, now: datetime) -> Overview:
     """Count the overview of one community, or all the viewer oversees; cached for a minute if nothing changes."""
     seen = place or sorted(grant.path for grant in viewer.grants if grant.verb == OFFICE)
-    return once(lambda: _Counting(viewer, place, span, now).count(), "overview", seen, span, now=now)
+    return cache_count(lambda: _OverviewCounter(viewer, place, span, now).count(), "overview", seen, span, now=now)

@@ -9,7 +9,7 @@ from mulin.apps.reports.models import Topic
 from mulin.apps.voice.models import VoiceLink
 
 
-def with_public_title(topics: QuerySet[Topic]) -> QuerySet[Topic]:
+def annotate_public_title(topics: QuerySet[Topic]) -> QuerySet[Topic]:
     """Annotate topics with `public_title`: the title of the matter with most of their voices, or "".
 
     `Topic.words` are fragments of private texts, so only those who may read the voices may see them.

@@ -16,7 +16,7 @@ LONGEST_ASK, LONGEST_ANSWER = 3000, 5000
 
 
 @dataclass(frozen=True)
-class Compared:
+class ComparedFigure:
     """A brief's figure at publication (None for a draft) and now."""
 
     name: str
@@ -29,19 +29,21 @@ class Compared:
         return self.then is not None and self.then != self.now
 
 
-def compare(then: Mapping[str, int], now: Mapping[str, int]) -> list[Compared]:
+def compare_with_published(then: Mapping[str, int], now: Mapping[str, int]) -> list[ComparedFigure]:
     """Pair each of a brief's current figures with its value at publication.
 
-    >>> [row.name for row in compare({"voices": 3}, dict.fromkeys(COUNTS, 3) | {"voices": 4}) if row.changed]
+    >>> [row.name for row in compare_with_published({"voices": 3}, dict.fromkeys(COUNTS, 3) | {"voices": 4}) if row.changed]
     ['voices']
     """
-    return [Compared(name, then.get(name), now[name]) for name in COUNTS]
+    return [ComparedFigure(name, then.get(name), now[name]) for name in COUNTS]
 
 
-def content(*, number: str, title: str, asked: str, ask: str, place: str, head: str, counted: str) -> str:
+def serialize_brief_content(
+    *, number: str, title: str, asked: str, ask: str, place: str, head: str, counted: str
+) -> str:
     """Return a published brief's content as canonical JSON for hashing; `counted` is already canonical.
 
-    >>> content(number="BG-1", title="灯", asked="局", ask="换", place="BG/", head="0", counted="{}")[:40]
+    >>> serialize_brief_content(number="BG-1", title="灯", asked="局", ask="换", place="BG/", head="0", counted="{}")[:40]
     '{"ask":"换","asked":"局","counted":"{}","hea'
     """
     return canon.dumps(

@@ -14,7 +14,7 @@ WIDTH, EDGE = 1000, 10
 SIZE, LINE = 34, 40  # of the letters, and from line to line: 12 pixels on a screen 390 wide
 RADIUS = 33  # of a mark: 24 pixels across there
 COLOURS = ("#faf6ef", "#dcebe4", "#b9dacd", "#92c4b2", "#69ab97")  # nought, then by quarters of the most
-TALL = 1155  # thousandths: a degree north is so much longer than one east at 30 degrees
+LATITUDE_STRETCH = 1155  # thousandths: a degree north is so much longer than one east at 30 degrees
 _STEPS = (0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5)
 _ASIDE = (0, 1, -1, 2, -2, 3, -3, 4, -4, 6, -6, 8, -8)
 _SHIFT = 20
@@ -23,7 +23,7 @@ Box = tuple[int, int, int, int]
 Spot = tuple[int, int]
 
 
-class Shown(NamedTuple):
+class MapCommunity(NamedTuple):
     """A community to be drawn: its path, name, figure, link and GeoJSON shape."""
 
     path: str
@@ -33,7 +33,7 @@ class Shown(NamedTuple):
     shape: str
 
 
-class Area(NamedTuple):
+class DrawnArea(NamedTuple):
     """A community as laid out on the map: its outline, positioned name lines and colour."""
 
     path: str
@@ -48,7 +48,7 @@ class Area(NamedTuple):
     box: Box
 
 
-class Mark(NamedTuple):
+class TopicMark(NamedTuple):
     """The number and position of a mark on the map."""
 
     number: int
@@ -56,75 +56,75 @@ class Mark(NamedTuple):
     y: int
 
 
-class Drawing(NamedTuple):
+class MapLayout(NamedTuple):
     """A laid-out map: its areas, marks and height."""
 
-    areas: list[Area]
-    marks: list[Mark]
+    areas: list[DrawnArea]
+    marks: list[TopicMark]
     height: int
 
 
-def wide(text: str, size: int = SIZE) -> int:
+def estimate_text_width(text: str, size: int = SIZE) -> int:
     """Estimate the width of a text, taking Chinese characters as square.
 
-    >>> wide("桂花"), wide("Ab")
+    >>> estimate_text_width("桂花"), estimate_text_width("Ab")
     (68, 36)
     """
     return sum(size if ord(sign) > 0x2E7F else size * 11 // 20 for sign in text)
 
 
-def broken(name: str, room: int) -> list[str]:
+def wrap_place_name(name: str, room: int) -> list[str]:
     """Return a name as one line or, if too wide, as two lines split at the space nearest the middle.
 
-    >>> broken("Guihua Xincun", 170), broken("桂花新村", 170)
+    >>> wrap_place_name("Guihua Xincun", 170), wrap_place_name("桂花新村", 170)
     (['Guihua', 'Xincun'], ['桂花新村'])
     """
-    if wide(name) <= room or " " not in name:
+    if estimate_text_width(name) <= room or " " not in name:
         return [name]
     gaps = [at for at, sign in enumerate(name) if sign == " "]
     middle = min(gaps, key=lambda at: abs(2 * at - len(name)))
     return [name[:middle], name[middle + 1 :]]
 
 
-def short(name: str) -> str:
+def shorten_community_name(name: str) -> str:
     """Return a community's name without the common suffix 社区 or "Community".
 
-    >>> short("桂花新村社区"), short("Guihua Xincun Community"), short("竹湾村")
+    >>> shorten_community_name("桂花新村社区"), shorten_community_name("Guihua Xincun Community"), shorten_community_name("竹湾村")
     ('桂花新村', 'Guihua Xincun', '竹湾村')
     """
     return name.removesuffix("社区").removesuffix(" Community") or name
 
 
-def clash(one: Box, other: Box) -> bool:
+def do_boxes_overlap(one: Box, other: Box) -> bool:
     """Return whether two boxes overlap.
 
-    >>> clash((0, 0, 10, 10), (9, 9, 20, 20)), clash((0, 0, 10, 10), (10, 0, 20, 10))
+    >>> do_boxes_overlap((0, 0, 10, 10), (9, 9, 20, 20)), do_boxes_overlap((0, 0, 10, 10), (10, 0, 20, 10))
     (True, False)
     """
     return one[0] < other[2] and other[0] < one[2] and one[1] < other[3] and other[1] < one[3]
 
 
-def shade(n: int, most: int) -> str:
+def get_fill_colour(n: int, most: int) -> str:
     """Return the map colour for a figure, by its quarter of the maximum."""
     return COLOURS[-(-4 * n // (most or 1))]
 
 
-def steps(most: int) -> list[tuple[str, str]]:
+def build_map_legend(most: int) -> list[tuple[str, str]]:
     """Return the map's legend: each colour with the range of figures it stands for.
 
-    >>> [figures for _colour, figures in steps(9)], [figures for _colour, figures in steps(1)]
+    >>> [figures for _colour, figures in build_map_legend(9)], [figures for _colour, figures in build_map_legend(1)]
     (['0', '1–2', '3–4', '5–6', '7–9'], ['0', '1'])
     """
     found: dict[str, list[int]] = {}
     for n in range(most + 1):
-        found.setdefault(shade(n, most), []).append(n)
+        found.setdefault(get_fill_colour(n, most), []).append(n)
     return [(colour, f"{those[0]}–{those[-1]}" if len(those) > 1 else f"{those[0]}") for colour, those in found.items()]
 
 
-def middle(ring: Sequence[Spot]) -> Spot:
+def compute_centroid(ring: Sequence[Spot]) -> Spot:
     """Return the centroid of an outline, or the mean of its corners if it has no area.
 
-    >>> middle([(0, 0), (10, 0), (10, 10), (0, 10)])
+    >>> compute_centroid([(0, 0), (10, 0), (10, 10), (0, 10)])
     (5, 5)
     """
     twice = across = along = 0
@@ -136,7 +136,7 @@ def middle(ring: Sequence[Spot]) -> Spot:
     return across // (3 * twice), along // (3 * twice)
 
 
-def _rings(shown: Sequence[Shown]) -> tuple[list[tuple[Shown, list[Spot]]], int]:
+def _project_outlines(shown: Sequence[MapCommunity]) -> tuple[list[tuple[MapCommunity, list[Spot]]], int]:
     found = [
         (one, shape["coordinates"][0])
         for one in shown
@@ -150,27 +150,27 @@ def _rings(shown: Sequence[Shown]) -> tuple[list[tuple[Shown, list[Spot]]], int]
     scale = (WIDTH - 2 * EDGE) / ((east - west) or 1)
 
     def spot(x: float, y: float) -> Spot:
-        return EDGE + round((x - west) * scale), EDGE + round((north - y) * scale * TALL / 1000)
+        return EDGE + round((x - west) * scale), EDGE + round((north - y) * scale * LATITUDE_STRETCH / 1000)
 
     drawn = [(one, [spot(x, y) for x, y, *_ in ring]) for one, ring in found]
     return drawn, spot(west, south)[1] + EDGE
 
 
-def _area(one: Shown, ring: Sequence[Spot], taken: Sequence[Box], most: int, height: int) -> Area:
+def _lay_out_area(one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box], most: int, height: int) -> DrawnArea:
     room = max(x for x, _y in ring) - min(x for x, _y in ring)
-    lines = broken(short(one.name), room - 8)
-    half = max(wide(text) for text in (*lines, str(one.n))) // 2 + 4
-    cx, cy = middle(ring)
+    lines = wrap_place_name(shorten_community_name(one.name), room - 8)
+    half = max(estimate_text_width(text) for text in (*lines, str(one.n))) // 2 + 4
+    cx, cy = compute_centroid(ring)
     cx = min(max(cx, half), WIDTH - half)
     tall = LINE * (len(lines) + 1)
     boxes = [(cx - half, top, cx + half, top + tall) for top in (cy - tall // 2 + _SHIFT * step for step in _STEPS)]
     inside = [box for box in boxes if box[1] >= 0 and box[3] <= height] or boxes
-    free = (box for box in inside if not any(clash(box, other) for other in taken))
-    box = next(free, None) or min(inside, key=lambda box: sum(clash(box, other) for other in taken))
+    free = (box for box in inside if not any(do_boxes_overlap(box, other) for other in taken))
+    box = next(free, None) or min(inside, key=lambda box: sum(do_boxes_overlap(box, other) for other in taken))
     texts = tuple((text, box[1] + SIZE + LINE * at) for at, text in enumerate(lines))
     points = " ".join(f"{x},{y}" for x, y in ring)
-    colour = shade(one.n, most)
-    return Area(
+    colour = get_fill_colour(one.n, most)
+    return DrawnArea(
         one.path,
         one.name,
         one.n,
@@ -184,7 +184,7 @@ def _area(one: Shown, ring: Sequence[Spot], taken: Sequence[Box], most: int, hei
     )
 
 
-def _mark(number: int, box: Box, taken: list[Box], height: int) -> Mark:
+def _place_mark(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
     """Place a mark beside its community's name, where it overlaps the fewest names and other marks."""
     half = RADIUS + 2
     cx, cy = (box[0] + box[2]) // 2, (box[1] + box[3]) // 2
@@ -199,24 +199,24 @@ def _mark(number: int, box: Box, taken: list[Box], height: int) -> Mark:
 
     def crowd(spot: Spot) -> int:
         mine = (spot[0] - half, spot[1] - half, spot[0] + half, spot[1] + half)
-        return sum(clash(mine, other) for other in taken)
+        return sum(do_boxes_overlap(mine, other) for other in taken)
 
     x, y = min(inside, key=crowd)
     taken.append((x - half, y - half, x + half, y + half))
-    return Mark(number, x, y)
+    return TopicMark(number, x, y)
 
 
-def drawing(shown: Sequence[Shown], marks: Sequence[tuple[int, str]] = ()) -> Drawing:
+def lay_out_community_map(shown: Sequence[MapCommunity], marks: Sequence[tuple[int, str]] = ()) -> MapLayout:
     """Lay out the communities that have a shape, and a mark for each number whose path lies in one."""
-    rings, height = _rings(shown)
+    rings, height = _project_outlines(shown)
     most = max((one.n for one, _ring in rings), default=0) or 1
-    areas: list[Area] = []
+    areas: list[DrawnArea] = []
     for one, ring in rings:
-        areas.append(_area(one, ring, [area.box for area in areas], most, height))
+        areas.append(_lay_out_area(one, ring, [area.box for area in areas], most, height))
     taken = [area.box for area in areas]
     found = []
     for number, path in marks:
         home = next((area for area in areas if path.startswith(area.path)), None)
         if home is not None:
-            found.append(_mark(number, home.box, taken, height))
-    return Drawing(areas, found, height)
+            found.append(_place_mark(number, home.box, taken, height))
+    return MapLayout(areas, found, height)

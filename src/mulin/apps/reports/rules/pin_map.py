@@ -7,7 +7,15 @@ from collections.abc import Sequence
 from math import cos, radians
 from typing import NamedTuple
 
-from mulin.apps.reports.rules.map_drawing import Box, Spot, broken, clash, middle, short, wide
+from mulin.apps.reports.rules.map_drawing import (
+    Box,
+    Spot,
+    compute_centroid,
+    do_boxes_overlap,
+    estimate_text_width,
+    shorten_community_name,
+    wrap_place_name,
+)
 
 WIDTH, HEIGHT, EDGE = 500, 296, 12
 LETTER, LINE = 14, 16
@@ -60,12 +68,12 @@ class PinMap(NamedTuple):
     hot: list[Spot]
 
 
-def to_point(lon_e7: int | None, lat_e7: int | None) -> Point | None:
+def convert_to_degrees(lon_e7: int | None, lat_e7: int | None) -> Point | None:
     """Convert stored coordinates to (longitude, latitude) in degrees; None if either is missing."""
     return None if lon_e7 is None or lat_e7 is None else (lon_e7 / E7, lat_e7 / E7)
 
 
-def read_rings(shape: str) -> list[list[Point]]:
+def parse_outer_rings(shape: str) -> list[list[Point]]:
     """Return the outer rings of a GeoJSON polygon or multipolygon; none for any other shape."""
     found = json.loads(shape) if shape else {}
     parts = {"Polygon": [found.get("coordinates")], "MultiPolygon": found.get("coordinates")}.get(found.get("type", ""))
@@ -88,25 +96,27 @@ class Projection:
         return round(WIDTH / 2 + east * self.scale), round(HEIGHT / 2 - north * self.scale)
 
 
-def _place_name(name: str, ring: Sequence[Spot], names: list[Box], pins: Sequence[Box]) -> list[tuple[str, int, int]]:
+def _position_region_label(
+    name: str, ring: Sequence[Spot], names: list[Box], pins: Sequence[Box]
+) -> list[tuple[str, int, int]]:
     """Position a name in its outline to cover the fewest names, then the fewest pins, as high as possible."""
     xs, ys = [x for x, _y in ring], [y for _x, y in ring]
-    lines = broken(short(name), (max(xs) - min(xs)) * wide("字") // LETTER)
-    half, tall = max(wide(line, LETTER) for line in lines) // 2 + 1, LINE * len(lines)
-    x = min(max(middle(ring)[0], half), WIDTH - half)
+    lines = wrap_place_name(shorten_community_name(name), (max(xs) - min(xs)) * estimate_text_width("字") // LETTER)
+    half, tall = max(estimate_text_width(line, LETTER) for line in lines) // 2 + 1, LINE * len(lines)
+    x = min(max(compute_centroid(ring)[0], half), WIDTH - half)
     tops = range(min(ys) + 6, max(ys) - tall, 4) or range(min(ys) - 2 * tall, max(ys) + tall, 4)
     boxes = [(x - half, top, x + half, top + tall) for top in (min(max(top, 0), HEIGHT - tall) for top in tops)]
     near = [pin for pin in pins if pin[0] < x + half and x - half < pin[2]]
-    box = min(boxes, key=lambda box: [sum(clash(box, other) for other in taken) for taken in (names, near)])
+    box = min(boxes, key=lambda box: [sum(do_boxes_overlap(box, other) for other in taken) for taken in (names, near)])
     names.append(box)
     return [(line, x, box[1] + LETTER - 1 + LINE * n) for n, line in enumerate(lines)]
 
 
-def lay_out_map(
+def lay_out_pin_map(
     regions: Sequence[Region], pins: Sequence[Pin], *, houses: Sequence[Point] = (), hot: Sequence[Point] = ()
 ) -> PinMap | None:
     """Lay out the overview map; return None if there is no outline and no building has coordinates."""
-    shaped = [(region, read_rings(region.shape)) for region in regions]
+    shaped = [(region, parse_outer_rings(region.shape)) for region in regions]
     points = [point for _region, rings in shaped for ring in rings for point in ring]
     points += [*houses, *(pin.point for pin in pins)]
     if not points:
@@ -124,5 +134,5 @@ def lay_out_map(
         found.outlines.extend((" ".join(f"{x},{y}" for x, y in ring), region.rural) for ring in spots)
         anchor = max(spots, key=len) if spots else [project(region.point)] if region.point else []
         if anchor and region.name:
-            found.names.extend(_place_name(region.name, anchor, taken, covered))
+            found.names.extend(_position_region_label(region.name, anchor, taken, covered))
     return found

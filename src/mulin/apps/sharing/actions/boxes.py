@@ -9,48 +9,55 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.setup import acting, new_labels
-from mulin.apps.sharing.actions.waiting import serve_all
-from mulin.apps.sharing.models import WAITING, Box, Copy, Kind, Loan, Station
+from mulin.apps.sharing.actions.setup import allocate_barcodes, station_transaction
+from mulin.apps.sharing.actions.waiting import assign_copies_of_items
+from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import is_taken
-from mulin.apps.sharing.queries.stations import need_keeper
+from mulin.apps.sharing.queries.stations import require_station_keeper
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row
 from mulin.core.refusals import require
 
-USUAL, MOST = 50, 200
+DEFAULT_BOX_SIZE, MAX_BOX_SIZE = 50, 200
 
 
-def _free(station: Station) -> QuerySet[Copy]:
+def _list_packable_books(station: Station) -> QuerySet[Copy]:
     """Return a station's books that can leave: on the shelf and not held for anybody."""
-    return Copy.objects.filter(~is_taken, station=station, state=Copy.State.KEPT, item__kind=Kind.BOOK)
+    return Copy.objects.filter(~is_taken, station=station, state=Copy.State.KEPT, item__kind=ItemKind.BOOK)
 
 
-def _take(box: Box) -> Box:
+def _lock_box(box: Box) -> Box:
     row = lock_row(Box, "station__facility", "target__facility", pk=box.pk)
     assert row  # noqa: S101 - boxes are never deleted
     return row
 
 
-def _standing(box: Box, by: Viewer, now: datetime) -> Box:
-    row = _take(box)
-    need_keeper(by, row.station, now)
+def _lock_unsent_box(box: Box, by: Viewer, now: datetime) -> Box:
+    row = _lock_box(box)
+    require_station_keeper(by, row.station, now)
     require(row.sent_at is None, _("这个书箱已经在路上了。"))
     return row
 
 
-def new_box(*, station: Station, target: Station, by: Viewer, now: datetime, fill: int = 0, key: str = "") -> Box:
+def create_book_box(
+    *, station: Station, target: Station, by: Viewer, now: datetime, fill: int = 0, key: str = ""
+) -> Box:
     """Create a box for another station; `fill` packs that many titles the target lacks, longest unread first."""
-    need_keeper(by, station, now)
+    require_station_keeper(by, station, now)
     require(target != station, _("请选另一个借用点。"))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Box.objects.get(uuid=earlier)
-        box = Box.objects.create(barcode=new_labels(station, 1)[0], station=station, target=target)
+        box = Box.objects.create(barcode=allocate_barcodes(station, 1)[0], station=station, target=target)
         there = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
-        wanted = Loan.objects.filter(station=station, state__in=WAITING).values("item")
-        rows = _free(station).filter(box=None).exclude(Q(item__in=there) | Q(item__in=wanted)).order_by("seen_at", "pk")
+        wanted = Loan.objects.filter(station=station, state__in=WAITING_STATES).values("item")
+        rows = (
+            _list_packable_books(station)
+            .filter(box=None)
+            .exclude(Q(item__in=there) | Q(item__in=wanted))
+            .order_by("seen_at", "pk")
+        )
         chosen: dict[int, int] = {}
         for item, copy in rows.values_list("item", "pk") if fill else ():
             chosen.setdefault(item, copy)  # one of each title
@@ -59,44 +66,44 @@ def new_box(*, station: Station, target: Station, by: Viewer, now: datetime, fil
     return box
 
 
-def pack(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime, out: bool = False) -> list[Copy]:
+def pack_box(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime, out: bool = False) -> list[Copy]:
     """Put books into a box, or with `out` take them out; return the copies that cannot go in."""
     with transaction.atomic():
-        box, keys = _standing(box, by, now), [copy.pk for copy in copies]
+        box, keys = _lock_unsent_box(box, by, now), [copy.pk for copy in copies]
         if out:
             box.copies.filter(pk__in=keys).update(box=None)
             return []
-        free = set(_free(box.station).filter(pk__in=keys).values_list("pk", flat=True))
+        free = set(_list_packable_books(box.station).filter(pk__in=keys).values_list("pk", flat=True))
         Copy.objects.filter(pk__in=free).update(box=box)
-        require(box.copies.count() <= MOST, _("一个书箱最多装 200 本。"))
+        require(box.copies.count() <= MAX_BOX_SIZE, _("一个书箱最多装 200 本。"))
     return [copy for copy in copies if copy.pk not in free]
 
 
-def address(*, box: Box, target: Station, by: Viewer, now: datetime) -> None:
+def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime) -> None:
     """Set where a box goes next; its sender can also recall or redirect a box in transit."""
     with transaction.atomic():
-        box = _take(box)
-        need_keeper(by, box.station, now)
+        box = _lock_box(box)
+        require_station_keeper(by, box.station, now)
         require(box.sent_at or target != box.station, _("请选另一个借用点。"))
         box.target = target
         box.save(update_fields=["target"])
 
 
-def move(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
+def send_or_receive_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
     """Handle one scan of a box, which leaves the station where it stands and arrives at any other.
 
     Return the box and its number of books. Books that are lent or held for somebody stay behind. Scanning
     twice at one station moves nothing.
     """
-    need_keeper(by, station, now)
-    with acting(station.place_path, by=by, now=now) as acts:
-        box = _take(box)
+    require_station_keeper(by, station, now)
+    with station_transaction(station.place_path, by=by, now=now) as acts:
+        box = _lock_box(box)
         leaves = box.station == station and box.target != station
         if leaves and (box.sent_at or box.target is None):
             return box, box.copies.count()
         require(leaves or box.sent_at or box.target == station, _("这个书箱登记在别处，还没有送出来。"))
         if box.sent_at is None:  # also where the sender forgot to scan it
-            box.copies.exclude(pk__in=_free(box.station)).update(box=None)
+            box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
         facts = {"source": box.station.facility.name, "target": (box.target if leaves else station).facility.name}  # type: ignore[union-attr]
         if leaves:
             count, box.sent_at = box.copies.update(state=Copy.State.TRAVELLING), now
@@ -105,6 +112,6 @@ def move(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box,
             count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
             box.station, box.target, box.sent_at = station, None, None
         box.save()
-        serve_all(box.copies.values_list("item", flat=True), now)
+        assign_copies_of_items(box.copies.values_list("item", flat=True), now)
         acts.add_entry("box_sent" if leaves else "box_arrived", count=count, **facts)
     return box, count

@@ -13,12 +13,17 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.setup import acting, new_labels
-from mulin.apps.sharing.actions.waiting import lock, recheck, serve, serve_all
-from mulin.apps.sharing.models import LIVE, Copy, Item, Kind, Loan, Station
-from mulin.apps.sharing.queries.catalogue import ITEM, text_of
-from mulin.apps.sharing.queries.stations import kept_by, need_keeper
-from mulin.apps.sharing.rules.classes import shelf_key
+from mulin.apps.sharing.actions.setup import allocate_barcodes, station_transaction
+from mulin.apps.sharing.actions.waiting import (
+    assign_copies_of_items,
+    assign_free_copies,
+    lock_item,
+    recheck_item_reservations,
+)
+from mulin.apps.sharing.models import OPEN_STATES, Copy, Item, ItemKind, Loan, Station
+from mulin.apps.sharing.queries.catalogue import ITEM, build_item_search_text
+from mulin.apps.sharing.queries.stations import list_managed_stations, require_station_keeper
+from mulin.apps.sharing.rules.classes import compute_shelf_key
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
 from mulin.core.places.normal import build_name_key
@@ -31,11 +36,11 @@ BATCH, MOST_COPIES = 500, 200
 
 
 @dataclass(frozen=True)
-class Facts:
+class ItemDetails:
     """The validated catalogue details of an item, such as title, author and ISBN."""
 
     title: str
-    kind: str = Kind.BOOK
+    kind: str = ItemKind.BOOK
     author: str = ""
     publisher: str = ""
     year: int | None = None
@@ -48,40 +53,40 @@ class Facts:
         """Return the key that identifies the item; the title counts too, as the volumes of a set share an ISBN."""
         edition = self.isbn or build_name_key(f"{self.author}|{self.publisher}|{self.year}")
         # A book is one item across all stations; any other item belongs to its own station.
-        which = edition if self.kind == Kind.BOOK else station.number
+        which = edition if self.kind == ItemKind.BOOK else station.number
         return hashlib.sha256(f"{self.kind}|{build_name_key(self.title, 200)}|{which}".encode()).hexdigest()[:32]
 
     def build_field_values(self, key: str) -> dict[str, object]:
         """Return the details as field values for an `Item` row."""
-        return {**vars(self), "key": key, "shelf": shelf_key(self.call_number)}
+        return {**vars(self), "key": key, "shelf": compute_shelf_key(self.call_number)}
 
 
 @dataclass(frozen=True)
-class Line:
+class NewCopy:
     """One copy to add to the catalogue; without a barcode it gets a new label from its station."""
 
-    facts: Facts
+    facts: ItemDetails
     station: Station
     barcode: str = ""
     state: str = Copy.State.KEPT
 
 
-def facts_of(item: Item) -> Facts:
+def get_item_details(item: Item) -> ItemDetails:
     """Return an item's current catalogue details."""
-    return Facts(**{name: getattr(item, name) for name in Facts.__dataclass_fields__})
+    return ItemDetails(**{name: getattr(item, name) for name in ItemDetails.__dataclass_fields__})
 
 
-def add_many(
-    *, lines: Sequence[Line], by: Viewer, now: datetime, imported: bool = False
+def add_copies(
+    *, lines: Sequence[NewCopy], by: Viewer, now: datetime, imported: bool = False
 ) -> tuple[list[Item], list[Copy]]:
     """Add copies to the catalogue; return the newly created items and the copies."""
     stations = {line.station for line in lines}
     for station in stations:
-        need_keeper(by, station, now)
+        require_station_keeper(by, station, now)
     keys = [line.facts.compute_key(line.station) for line in lines]
     with transaction.atomic():
         wanted = Counter(line.station for line in lines if not line.barcode)
-        labels = {one: iter(new_labels(one, wanted[one])) for one in sorted(stations, key=lambda one: one.pk)}
+        labels = {one: iter(allocate_barcodes(one, wanted[one])) for one in sorted(stations, key=lambda one: one.pk)}
         items: dict[str, Item] = {}
         for start in range(0, len(keys), BATCH):
             items |= {item.key: item for item in Item.objects.filter(key__in=keys[start : start + BATCH])}
@@ -93,7 +98,7 @@ def add_many(
                 )
                 new.append(items[key])
         Item.objects.bulk_create(new, BATCH)
-        search.index_search_texts(ITEM, map(text_of, new))
+        search.index_search_texts(ITEM, map(build_item_search_text, new))
         copies = [
             Copy(
                 item=items[key],
@@ -110,13 +115,13 @@ def add_many(
         ]
         Copy.objects.bulk_create(copies, BATCH)
         # A new copy may be the one that a reader is waiting for.
-        serve_all((item.pk for item in items.values()), now)
+        assign_copies_of_items((item.pk for item in items.values()), now)
     return new, copies
 
 
-def add(
+def add_catalogue_item(
     *,
-    facts: Facts,
+    facts: ItemDetails,
     station: Station,
     by: Viewer,
     now: datetime,
@@ -129,27 +134,27 @@ def add(
 
     A room can be listed only once, and must lie in the station's community.
     """
-    need_keeper(by, station, now)
+    require_station_keeper(by, station, now)
     require(
         1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能登记一件。有好几件，条码请空着。")
     )
-    require((facts.kind == Kind.ROOM) == bool(facts.facility), _("登记场地要选地图上的一处；别的东西不用选。"))
-    with acting(station.place_path, by=by, now=now) if picture else transaction.atomic():
+    require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地要选地图上的一处；别的东西不用选。"))
+    with station_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Copy.objects.get(uuid=earlier)
         if facts.facility:
             require(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
             listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
             require(count == 1 and not listed.exists(), _("一处场地只登记一次。"))
-        copy = add_many(lines=[Line(facts, station, barcode)] * count, by=by, now=now)[1][0]
+        copy = add_copies(lines=[NewCopy(facts, station, barcode)] * count, by=by, now=now)[1][0]
         if picture:
-            _picture(copy.item, picture, by, now)
+            _replace_item_picture(copy.item, picture, by, now)
         idempotency.store_form_token_result(key, str(copy.uuid))
     return copy
 
 
-def _picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
-    with acting(item.place_path, by=by, now=now) as acts:
+def _replace_item_picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
+    with station_transaction(item.place_path, by=by, now=now) as acts:
         before = item.picture
         item.picture = attachments.create_attachment(
             acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
@@ -161,46 +166,48 @@ def _picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
             attachments.delete_attachment(before, by=by, now=now)
 
 
-def change(*, item: Item, facts: Facts, by: Viewer, now: datetime, picture: bytes = b"") -> None:
+def update_catalogue_item(*, item: Item, facts: ItemDetails, by: Viewer, now: datetime, picture: bytes = b"") -> None:
     """Correct an item's details; any keeper of a station that owns a copy may do so."""
-    if not item.copies.filter(home__in=kept_by(by, to_local_date(now)).values("pk")).exists():
+    if not item.copies.filter(home__in=list_managed_stations(by, to_local_date(now)).values("pk")).exists():
         raise Http404
-    with acting(item.place_path, by=by, now=now):
-        item = lock(item.pk)
+    with station_transaction(item.place_path, by=by, now=now):
+        item = lock_item(item.pk)
         Item.objects.filter(pk=item.pk).update(**facts.build_field_values(facts.compute_key(item.station)))
         search.refresh_search_index(ITEM, [item.pk])
         if picture:
-            _picture(item, picture, by, now)
+            _replace_item_picture(item, picture, by, now)
 
 
-def change_copy(*, copy: Copy, state: str, barcode: str, by: Viewer, now: datetime) -> None:
+def update_copy(*, copy: Copy, state: str, barcode: str, by: Viewer, now: datetime) -> None:
     """Set a copy's state and barcode; without a barcode the copy gets a new label."""
-    need_keeper(by, copy.home, now)
+    require_station_keeper(by, copy.home, now)
     with transaction.atomic():
-        barcode = barcode or new_labels(copy.home, 1)[0]
-        item, copy = lock(copy.item_id), Copy.objects.get(pk=copy.pk)
+        barcode = barcode or allocate_barcodes(copy.home, 1)[0]
+        item, copy = lock_item(copy.item_id), Copy.objects.get(pk=copy.pk)
         if state != copy.state:
             require(not copy.loans.filter(state=Loan.State.OUT).exists(), _("这一件借出去了，请先办还回或者记丢失。"))
             require(state != Copy.State.TRAVELLING, _("要送到别处，请装进书箱。"))
             copy.state, copy.box, copy.seen_at = state, None, now
         copy.barcode = barcode
         copy.save()
-        serve(item, now)
-        recheck(item, now)
+        assign_free_copies(item, now)
+        recheck_item_reservations(item, now)
 
 
-def remove_copies(*, copies: Sequence[Copy], by: Viewer, now: datetime) -> dict[int, str]:
+def delete_imported_copies(*, copies: Sequence[Copy], by: Viewer, now: datetime) -> dict[int, str]:
     """Delete copies that were imported by mistake; return those that must stay, each with the reason."""
     for station in Station.objects.filter(pk__in={copy.home_id for copy in copies}):
-        need_keeper(by, station, now)
-    wanted = Loan.objects.filter(item__in={copy.item_id for copy in copies}, state__in=LIVE, copy=None).values("item")
+        require_station_keeper(by, station, now)
+    wanted = Loan.objects.filter(item__in={copy.item_id for copy in copies}, state__in=OPEN_STATES, copy=None).values(
+        "item"
+    )
     rows = Copy.objects.filter(pk__in=[copy.pk for copy in copies])
     used = set(rows.filter(Q(loans__isnull=False) | Q(item__in=wanted)).values_list("pk", flat=True))
     rows.exclude(pk__in=used).delete()
     return dict.fromkeys(used, _("已经有人借过"))
 
 
-def remove_items(*, items: Sequence[Item]) -> dict[int, str]:
+def delete_imported_items(*, items: Sequence[Item]) -> dict[int, str]:
     """Delete mistakenly imported items that have no copies or loans; return the others, each with the reason."""
     rows = Item.objects.filter(pk__in=[item.pk for item in items])
     used = set(rows.filter(Q(copies__isnull=False) | Q(loans__isnull=False)).values_list("pk", flat=True))

@@ -9,7 +9,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import override
 
-from mulin.apps.sharing.actions.date_notices import announce_days
+from mulin.apps.sharing.actions.date_notices import notify_reserved_days
 from mulin.apps.sharing.models import Loan
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.language import format_short_date
@@ -17,34 +17,36 @@ from mulin.core.notifications import personal
 from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.records.days import to_local_date
 
-COMING = _("您等的书在%(station)s留好了，社区找一位邻居给您送去。")
+WILL_BE_DELIVERED = _("您等的书在%(station)s留好了，社区找一位邻居给您送去。")
 AGREED = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。")
 PARTLY = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。有几天排不开，请看“我借的”，或者打电话问。")
 MISSED = _("%(day)s的%(thing)s没借到：%(why)s。%(answer)s")
-GONE = _("给您留的%(thing)s现在不在%(station)s，先别白跑，来以前请打电话问一问。")
+NO_LONGER_THERE = _("给您留的%(thing)s现在不在%(station)s，先别白跑，来以前请打电话问一问。")
 DROPPED = _("您在%(station)s约的%(thing)s（%(day)s）取消了。不是您的意思的话，请打电话问一问。")
 UNFETCHED = _("给您留的书过了%(due)s没有来拿，不再留了。还想看，请重新约。")
 REOPENED = _("%(thing)s又能用了。您先前约的日子重新报给了%(station)s，答应了再通知您；不要了，请说一声。")
 CLOSED = _("这处场地那时候已经不开了，请另找一处。")
 
 
-def about(loan: Loan) -> str:
+def format_loan_reference(loan: Loan) -> str:
     """Return the reference under which notifications about a loan request are stored."""
     return personal.format_arrangement_reference("JY", loan.series)
 
 
-def outdated(loan: Loan, now: datetime) -> None:
+def withdraw_loan_notices(loan: Loan, now: datetime) -> None:
     """Withdraw the unsent messages about a loan request, which are no longer true."""
-    personal.withdraw_pending_notes([about(loan)], now=now)
+    personal.withdraw_pending_notes([format_loan_reference(loan)], now=now)
 
 
-def tell(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
+def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Send a message about a loan to its borrower, unless the borrower caused the change."""
     if loan.person is None:
         return
     agreed = text is AGREED or text is PARTLY
     of_days = (agreed or text is MISSED or text is DROPPED) and not loan.item.is_book
-    if of_days and announce_days(loan, about(loan), now, by=by, agreed=agreed, partly=text is PARTLY):
+    if of_days and notify_reserved_days(
+        loan, format_loan_reference(loan), now, by=by, agreed=agreed, partly=text is PARTLY
+    ):
         return
     with override("zh-hans"):
         facts = {
@@ -55,9 +57,15 @@ def tell(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM)
             "why": loan.get_why_display(),
             "answer": loan.answer,
         }
-        news = "书留好了，请邻居给您送去" if text is COMING else "留的书不在了，来以前请先问" if text is GONE else ""
+        news = (
+            "书留好了，请邻居给您送去"
+            if text is WILL_BE_DELIVERED
+            else "留的书不在了，来以前请先问"
+            if text is NO_LONGER_THERE
+            else ""
+        )
         short = ShortMessage(news, title=loan.station.facility.name) if news else None
         note = personal.PersonalNote(
-            loan.person, about(loan), str(text) % facts, short=short, link=reverse("sharing:mine")
+            loan.person, format_loan_reference(loan), str(text) % facts, short=short, link=reverse("sharing:mine")
         )
         personal.queue_personal_notes([note], by=by, now=now)

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.models import Item, Rule, Station
-from mulin.apps.sharing.queries.stations import VERB, need_keeper
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION, require_station_keeper
 from mulin.apps.sharing.rules import codes
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -26,23 +26,23 @@ from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
-KIND, TITLE, BEFORE_FIRST = "sharing", gettext_noop("借书借物"), 100
+KIND, TITLE, STATION_NUMBER_BASE = "sharing", gettext_noop("借书借物"), 100
 
 
-def acting(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
+def station_transaction(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
     """Open a transaction that writes entries to the lending thread of the community containing `path`."""
     return write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
 
 
-def open_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
+def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
     """Let a group lend at a facility; for an existing station, hand it over to that group."""
-    require_permission_at(by, VERB, facility.place_path)
-    with acting(facility.place_path, by=by, now=now) as acts:
+    require_permission_at(by, LEND_PERMISSION, facility.place_path)
+    with station_transaction(facility.place_path, by=by, now=now) as acts:
         station = Station.objects.filter(facility=facility).first() or Station(
             uuid=facility.uuid,
             facility=facility,
             place_path=get_community_path(facility.place_path),
-            number=(Station.objects.aggregate(last=Max("number"))["last"] or BEFORE_FIRST) + 1,
+            number=(Station.objects.aggregate(last=Max("number"))["last"] or STATION_NUMBER_BASE) + 1,
         )
         if station.group_id != group.pk:
             station.group = group
@@ -51,16 +51,16 @@ def open_station(*, facility: Facility, group: Group, by: Viewer, now: datetime)
     return station
 
 
-def new_labels(station: Station, count: int) -> list[str]:
+def allocate_barcodes(station: Station, count: int) -> list[str]:
     """Return `count` barcodes that were never issued before; call this inside a transaction."""
     row = Station.objects.filter(pk=station.pk)
     # The update locks the station's row, so concurrent callers get different numbers.
     row.update(labels=F("labels") + count)
     last = row.values_list("labels", flat=True).get()
-    return [codes.label(station.number, serial) for serial in range(last - count + 1, last + 1)]
+    return [codes.format_label_barcode(station.number, serial) for serial in range(last - count + 1, last + 1)]
 
 
-def set_rule(
+def set_lending_rule(
     *,
     station: Station,
     kind: str,
@@ -80,12 +80,12 @@ def set_rule(
     path = station.place_path.partition("/")[0] + "/" if everywhere else station.place_path
     if everywhere:
         require_permission_at(by, "rules.set", path)
-    need_keeper(by, station, now)
+    require_station_keeper(by, station, now)
     require(not (everywhere and item), _("单件物品的规则只适用于本借用点。"))
     require(starts_on >= to_local_date(now), _("新规则只能从今天或以后生效。"))
     require(collapse_whitespace(source), _("请写明按什么定的：哪条规定，或者谁决定的。"))
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
-    with acting(path, by=by, now=now) as acts:
+    with station_transaction(path, by=by, now=now) as acts:
         if idempotency.claim_form_token(key, now=now) is None:
             rule = Rule.objects.create(
                 kind=item.kind if item else kind,

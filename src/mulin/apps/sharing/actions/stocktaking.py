@@ -8,12 +8,12 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.lending import take_back
-from mulin.apps.sharing.actions.setup import acting
-from mulin.apps.sharing.actions.waiting import serve_all
+from mulin.apps.sharing.actions.lending import return_copy
+from mulin.apps.sharing.actions.setup import station_transaction
+from mulin.apps.sharing.actions.waiting import assign_copies_of_items
 from mulin.apps.sharing.models import Copy, Loan, Sighting, Station, Stocktake
 from mulin.apps.sharing.queries import scanning, stock
-from mulin.apps.sharing.queries.stations import need_keeper
+from mulin.apps.sharing.queries.stations import require_station_keeper
 from mulin.apps.sharing.rules import codes
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal, require
@@ -21,27 +21,32 @@ from mulin.core.refusals import Refusal, require
 ASTRAY = (Copy.State.LOST, Copy.State.TRAVELLING)
 
 
-def _running(station: Station) -> Stocktake | None:
+def _lock_running_stocktake(station: Station) -> Stocktake | None:
     """Lock the station and return its running stocktake, so that two people scanning write in turn."""
     Station.objects.select_for_update(no_key=True).get(pk=station.pk)
-    return stock.running(station)
+    return stock.find_running_stocktake(station)
 
 
-def sight(*, station: Station, scans: Sequence[str], by: Viewer, now: datetime) -> list[Copy]:
+def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer, now: datetime) -> list[Copy]:
     """Record the barcodes scanned on a shelf; the first scan begins a stocktake.
 
     Copies thought to be lent, lost or in transit are taken back, and are the return value. If several
     copies share a barcode or ISBN, each scan counts the next one.
     """
-    need_keeper(by, station, now)
+    require_station_keeper(by, station, now)
     turned_up = []
     with transaction.atomic():
-        stocktake = _running(station) or Stocktake.objects.create(station=station, begun_at=now)
+        stocktake = _lock_running_stocktake(station) or Stocktake.objects.create(station=station, begun_at=now)
         for text in scans:
-            found, code = scanning.copies(text, station), codes.bare(text)[: codes.LONGEST]
+            found, code = scanning.find_copies_by_code(text, station), codes.normalize_code(text)[: codes.LONGEST]
             seen = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
             if not found:
-                if not seen and "://" not in text and not scanning.card_holder(text) and not scanning.box(text):
+                if (
+                    not seen
+                    and "://" not in text
+                    and not scanning.find_card_holder(text)
+                    and not scanning.find_box_by_barcode(text)
+                ):
                     Sighting.objects.create(stocktake=stocktake, barcode=code)
                 continue
             seen |= set(stocktake.sightings.filter(copy__in=found).values_list("copy", flat=True))
@@ -50,26 +55,26 @@ def sight(*, station: Station, scans: Sequence[str], by: Viewer, now: datetime) 
             left = [one for one in found if one.pk not in seen and (len(found) == 1 or one.pk not in lent)]
             for copy in left[:1]:
                 if (copy.item.is_book or copy.home_id == station.pk) and (copy.pk in lent or copy.state in ASTRAY):
-                    turned_up.append(take_back(copy=copy, station=station, by=by, now=now).copy)
+                    turned_up.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
                 stocktake.sightings.filter(barcode=code, copy=None).delete()  # it was listed since
                 Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)
     return turned_up
 
 
-def finish(*, station: Station, by: Viewer, now: datetime, write_off: bool = False) -> Stocktake:
+def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: bool = False) -> Stocktake:
     """End a stocktake and register its figures; `write_off` marks missing copies as lost until scanned."""
-    need_keeper(by, station, now)
-    with acting(station.place_path, by=by, now=now) as acts:
-        stocktake = _running(station)
+    require_station_keeper(by, station, now)
+    with station_transaction(station.place_path, by=by, now=now) as acts:
+        stocktake = _lock_running_stocktake(station)
         if stocktake is None:
             raise Refusal(_("现在没有在盘点。"))
-        missing = stock.missing(stocktake).order_by()
+        missing = stock.list_missing_copies(stocktake).order_by()
         stocktake.seen, stocktake.missing = stocktake.sightings.exclude(copy=None).count(), missing.count()
         if write_off:
             require(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))
             items = list(missing.values_list("item", flat=True))
             Copy.objects.filter(pk__in=missing.values("pk")).update(state=Copy.State.LOST, box=None)
-            serve_all(items, now)
+            assign_copies_of_items(items, now)
         stocktake.ended_at = now
         stocktake.save()
         stocktake.sightings.all().delete()

@@ -19,11 +19,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sharing.actions import cataloguing
-from mulin.apps.sharing.actions.cataloguing import Facts, facts_of
-from mulin.apps.sharing.desk.frame import link_counter, link_sheet
-from mulin.apps.sharing.desk.loan_list import build_state_cell
+from mulin.apps.sharing.actions.cataloguing import ItemDetails, get_item_details
+from mulin.apps.sharing.desk.frame import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import COPY_STATES, CopyForm, ItemForm, LabelsForm, ScanForm
-from mulin.apps.sharing.models import Copy, Item, Kind, Loan, Station
+from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import catalogue, scanning, stations
 from mulin.apps.sharing.rules import codes
 from mulin.apps.sharing.rules.classes import CLASSES
@@ -56,48 +56,54 @@ from mulin.core.workbench import (
 LATEST, HISTORY = 5, 20
 
 
-def _listed(request: Request, copy: Copy) -> None:
+def _report_added_copy(request: Request, copy: Copy) -> None:
     count = copy.item.copies.filter(home=copy.home_id).count()
     facts = {"thing": copy.item, "code": copy.barcode, "count": count}
     messages.success(request, _("登记了%(thing)s，条码 %(code)s。这里一共有 %(count)s 件。") % facts)
-    _warn_of_twin(request, copy.pk)
+    _warn_of_duplicate_barcode(request, copy.pk)
 
 
-def _warn_of_twin(request: Request, copy: int) -> None:
+def _warn_of_duplicate_barcode(request: Request, copy: int) -> None:
     same = Copy.objects.filter(barcode__in=Copy.objects.filter(pk=copy).values("barcode")).exclude(pk=copy)
     if twin := same.select_related("item").first():
         said = _("%(thing)s也是这个条码。扫到时两件都会列出来；最好给其中一件换个新条码。")
         messages.warning(request, said % {"thing": twin.item})
 
 
-def _scanned(request: Request, station: Station, form: ScanForm, now: datetime) -> dict[str, Any] | None:
+def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: datetime) -> dict[str, Any] | None:
     """Add a copy for a known ISBN and return None; otherwise return initial values for the book form."""
     scans = form.cleaned_data["scans"]
-    text = next((scan for scan in scans if codes.isbn(scan)), scans[0] if scans else "")
-    isbn = codes.isbn(text)
+    text = next((scan for scan in scans if codes.parse_isbn(scan)), scans[0] if scans else "")
+    isbn = codes.parse_isbn(text)
     known = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []
     if len(known) == 1:
         key = form.cleaned_data["key"]
-        _listed(
-            request, cataloguing.add(facts=facts_of(known[0]), station=station, by=request.viewer, now=now, key=key)
+        _report_added_copy(
+            request,
+            cataloguing.add_catalogue_item(
+                facts=get_item_details(known[0]), station=station, by=request.viewer, now=now, key=key
+            ),
         )
         return None
     if known:
         messages.info(request, _("有几种书用这个书号，请照书把书名写全。"))
-        return vars(facts_of(known[0]))
+        return vars(get_item_details(known[0]))
     if text and not isbn:
-        require(not scanning.card_holder(text), _("这是一张邻里卡。借书请到“借还登记”。"))
-        if found := scanning.copies(text, station):
+        require(not scanning.find_card_holder(text), _("这是一张邻里卡。借书请到“借还登记”。"))
+        if found := scanning.find_copies_by_code(text, station):
             raise Refusal(_("这是%(thing)s的条码，已经登记过了。") % {"thing": found[0].item})
         messages.warning(request, _("“%(text)s”不是书号，或者最后一位对不上。请照书填下面几项。") % {"text": text[:40]})
     return {"isbn": isbn}
 
 
 @declare_page_access(signed_in=True, post=True)
-def add(request: Request, uuid: UUID) -> HttpResponse:
+def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
     """Add a copy by scanning its ISBN, or by the form for a book (`?what=book`) or a thing (`?what=thing`)."""
     viewer, now, what = request.viewer, timezone.now(), request.GET.get("what", "")
-    station, sent = stations.kept(viewer, uuid, now), (request.POST or None, request.FILES or None)
+    station, sent = (
+        stations.get_managed_station_or_404(viewer, uuid, now),
+        (request.POST or None, request.FILES or None),
+    )
     form: ScanForm | ItemForm
     if what in ("book", "thing"):
         rooms = (
@@ -113,8 +119,11 @@ def add(request: Request, uuid: UUID) -> HttpResponse:
                     for name in ("barcode", "count", "picture", "key")
                     if name in form.fields
                 }
-                _listed(
-                    request, cataloguing.add(facts=Facts(**form.facts()), station=station, by=viewer, now=now, **more)
+                _report_added_copy(
+                    request,
+                    cataloguing.add_catalogue_item(
+                        facts=ItemDetails(**form.facts()), station=station, by=viewer, now=now, **more
+                    ),
                 )
                 return redirect("sharing:add", uuid)
     else:
@@ -122,7 +131,7 @@ def add(request: Request, uuid: UUID) -> HttpResponse:
         form.fields["key"] = TokenField(required=False)
         if form.is_valid():
             with refusal_as_form_error(form):
-                initial = _scanned(request, station, form, now)
+                initial = _handle_isbn_scan(request, station, form, now)
                 if initial is None:
                     return redirect("sharing:add", uuid)
                 context = {"form": ItemForm(book=True, new=True, initial=initial), "what": "book"}
@@ -132,28 +141,28 @@ def add(request: Request, uuid: UUID) -> HttpResponse:
     )
     context = {"form": form, "what": what, "latest": latest[:LATEST], "classes": CLASSES}
     context |= {"station": station}
-    context["may_import"] = viewer.can(stations.VERB, station.place_path)
+    context["may_import"] = viewer.can(stations.LEND_PERMISSION, station.place_path)
     return render(request, "sharing/add.html", context, status=get_form_status_code(request))
 
 
-def _list_history(request: Request, item: Item, copies: list[Copy]) -> list[TimelineItem]:
+def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list[TimelineItem]:
     items = [TimelineItem(copy.added_at, _("入库"), text=copy.barcode, icon="plus") for copy in copies]
     lent = gate.filter_visible(item.loans.filter(copy__in=copies, out_at__isnull=False), request.viewer, "desk")
     for loan in lent.select_related("item", "copy").order_by("-out_at")[:HISTORY]:
         href, code = reverse("sharing:loan", args=[loan.uuid]), loan.copy.barcode if loan.copy else ""
         items.append(TimelineItem(loan.out_at, _("借出"), text=code, href=href, icon="log-out"))
         if loan.closed_at:
-            items.append(TimelineItem(loan.closed_at, str(build_state_cell(loan).text), text=code, href=href))
+            items.append(TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=code, href=href))
     return sorted(items, key=attrgetter("at"))[::-1][:HISTORY]
 
 
 def _change_copy(request: Request, item: Item, form: CopyForm) -> str:
     data, copy = form.cleaned_data, form.cleaned_data["copy"]
     barcode = "" if data["relabel"] else data["barcode"] or copy.barcode
-    cataloguing.change_copy(
+    cataloguing.update_copy(
         copy=copy, state=data["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
     )
-    _warn_of_twin(request, copy.pk)
+    _warn_of_duplicate_barcode(request, copy.pk)
     unusable = data["state"] not in ("", Copy.State.KEPT) and not item.is_book
     if unusable and item.loans.filter(state=Loan.State.READY).exists():
         messages.warning(request, _("后面还有人约好了。届时借不成的，请选“不同意借用”通知本人。"))
@@ -162,13 +171,13 @@ def _change_copy(request: Request, item: Item, form: CopyForm) -> str:
 
 
 @declare_page_access(signed_in=True, post=True)
-def edit(request: Request, uuid: UUID) -> HttpResponse:
+def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     """Show and edit an item with its copies at the viewer's stations."""
     viewer, now = request.viewer, timezone.now()
     item = gate.get_visible_or_404(Item.objects.select_related("facility"), viewer, "read", uuid=uuid)
     hers = (
-        catalogue.copies([item])
-        .filter(home__in=stations.kept_by(viewer, to_local_date(now)).values("pk"))
+        catalogue.list_item_copies([item])
+        .filter(home__in=stations.list_managed_stations(viewer, to_local_date(now)).values("pk"))
         .select_related("item", "home__facility")
     )
     copies = list(hers)
@@ -181,8 +190,10 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
         return form
 
     def change_item(form: ItemForm) -> None:
-        facts = replace(facts_of(item), **form.facts())
-        cataloguing.change(item=item, facts=facts, picture=form.cleaned_data["picture"], by=viewer, now=now)
+        facts = replace(get_item_details(item), **form.facts())
+        cataloguing.update_catalogue_item(
+            item=item, facts=facts, picture=form.cleaned_data["picture"], by=viewer, now=now
+        )
 
     station = copies[0].home
     record = Record(
@@ -194,16 +205,16 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
         facts="sharing/item_facts.html",
         context=lambda: {
             "item": item,
-            "copies": [(copy, _build_copy_state(copy)) for copy in copies],
+            "copies": [(copy, _build_copy_state_cell(copy)) for copy in copies],
             "classes": CLASSES,
-            "history": partial(_list_history, request, item, copies),
+            "history": partial(_list_item_history, request, item, copies),
         },
     )
     actions = {
         "item": Action(
             _("编辑信息"),
             change_item,
-            partial(ItemForm, book=item.is_book, new=False, initial=vars(facts_of(item))),
+            partial(ItemForm, book=item.is_book, new=False, initial=vars(get_item_details(item))),
             note=_("这些信息和照片显示在公开目录里。"),
             button=_("保存"),
             icon="pencil-line",
@@ -220,13 +231,13 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
     }
     actions["copy"] = add_dependency_check(request, actions["copy"], item)
     links = [
-        link_sheet(_("打印标签"), station, "labels", like=copies[0].barcode),
+        build_station_pdf_link(_("打印标签"), station, "labels", like=copies[0].barcode),
         Link(_("预览公开页面"), reverse("sharing:item", args=[uuid]), "eye"),
     ]
     return serve_record(request, record, actions, next_step="item", links=links)
 
 
-def _build_copy_state(copy: Any) -> Cell:
+def _build_copy_state_cell(copy: Any) -> Cell:
     """Build the table cell for a copy's state; the copy must carry the annotation `until`."""
     if copy.until:
         return Cell(_("借出中"), style="state state--doing")
@@ -234,17 +245,17 @@ def _build_copy_state(copy: Any) -> Cell:
 
 
 @declare_page_access(signed_in=True, post=True)
-def list_stock(request: Request, uuid: UUID) -> HttpResponse:
+def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
     """List the copies that belong to a station, the newest first."""
     viewer, now = request.viewer, timezone.now()
-    station = stations.kept(viewer, uuid, now)
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
     until = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")[:1]
     rows = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related(
         "item", "station__facility"
     )
     labels = Action(
         _("打印标签"),
-        lambda form: link_sheet("", station, "labels", **form.cleaned_data).href,
+        lambda form: build_station_pdf_link("", station, "labels", **form.cleaned_data).href,
         partial(LabelsForm, initial={"since": to_local_date(now)}),
         note=_("生成条码和书脊标签的 PDF。"),
         success="",
@@ -252,14 +263,14 @@ def list_stock(request: Request, uuid: UUID) -> HttpResponse:
     )
     listing = Listing(
         title=gettext_lazy("馆藏清单"),
-        parent=link_counter(station),
+        parent=build_counter_link(station),
         layout=choose_base_template(viewer),
         rows=rows.annotate(until=Subquery(until)).order_by("-pk"),
         filters=[
             SearchFilter(
                 _("名称、作者或条码"), ["item__title", "item__author", "barcode", "item__isbn"], storable=True
             ),
-            ChoiceFilter("kind", _("类别"), Kind.choices, "item__kind"),
+            ChoiceFilter("kind", _("类别"), ItemKind.choices, "item__kind"),
             ChoiceFilter("state", _("馆藏状态"), COPY_STATES.items()),
             DateFilter(_("入库日期"), "added_at__date"),
         ],
@@ -274,12 +285,12 @@ def list_stock(request: Request, uuid: UUID) -> HttpResponse:
             Column(gettext_lazy("条码"), "barcode", sort="barcode"),
             Column(gettext_lazy("索书号"), "item__call_number", sort="item__shelf"),
             Column(gettext_lazy("所在借用点"), lambda copy: str(copy.station)),
-            Column(gettext_lazy("状态"), _build_copy_state),
+            Column(gettext_lazy("状态"), _build_copy_state_cell),
             Column(gettext_lazy("入库日期"), lambda copy: to_local_date(copy.added_at), sort="added_at"),
         ],
         export=Export(NOBODY),
         actions={"labels": labels},
-        links=[link_sheet(_("新书上架"), station, "new")],
+        links=[build_station_pdf_link(_("新书上架"), station, "new")],
         primary=Link(_("入库登记"), reverse("sharing:add", args=[uuid]), "plus"),
     )
     return serve_list(request, listing)

@@ -10,12 +10,12 @@ from mulin.apps.sharing.models import Station
 from mulin.core.workbench import Link
 
 
-def link_counter(station: Station) -> Link:
+def build_counter_link(station: Station) -> Link:
     """Build the link to a station's lending counter."""
     return Link(str(station), f"{reverse('sharing:line')}?at={station.uuid}")
 
 
-def link_sheet(label: str, station: Station, what: str, **query: str) -> Link:
+def build_station_pdf_link(label: str, station: Station, what: str, **query: str) -> Link:
     """Build the link to one of a station's PDFs."""
     address = reverse("sharing:sheet", args=[station.uuid, what])
     return Link(label, f"{address}?{urlencode(query)}" if query else address, "printer")

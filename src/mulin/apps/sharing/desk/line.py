@@ -19,9 +19,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import boxes, lending
-from mulin.apps.sharing.desk.loan_list import build_state_cell
+from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import ScanForm
-from mulin.apps.sharing.models import LIVE, Box, Copy, Kind, Loan, Station
+from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import loans, scanning, stations
 from mulin.core.language import format_short_date
 from mulin.core.pages import Request, declare_page_access
@@ -35,15 +35,15 @@ from mulin.core.workbench import build_due_cell
 AT_THE_COUNTER = timedelta(minutes=3)
 
 
-def _signer(request: Request) -> signing.TimestampSigner:
+def _build_reader_signer(request: Request) -> signing.TimestampSigner:
     # The salt ties a token to one keeper, so a copied URL is of no use to another.
     return signing.TimestampSigner(salt=f"sharing.reader.{request.viewer.ref}")
 
 
-def reader_of(request: Request, within: timedelta) -> Person | None:
+def find_scanned_reader(request: Request, within: timedelta) -> Person | None:
     """Return the person whose card this keeper scanned within the given time, from the signed URL token."""
     with suppress(signing.BadSignature):
-        uuid = _signer(request).unsign(request.GET.get("reader", ""), max_age=within)
+        uuid = _build_reader_signer(request).unsign(request.GET.get("reader", ""), max_age=within)
         return (
             Person.objects.filter(uuid=uuid)
             .only("uuid", "name", "birth_year", "birth_date", "place_path", "left_on")
@@ -53,7 +53,7 @@ def reader_of(request: Request, within: timedelta) -> Person | None:
 
 
 @dataclass
-class Counter:
+class LendingCounter:
     """The handler of one submission of scans at the lending counter.
 
     `choices` are the copies to choose from, or the one copy to which the objections in `against` apply.
@@ -69,17 +69,17 @@ class Counter:
 
     def handle_scan(self, text: str) -> None:
         """Handle one scanned text, which may be a copy, a box, or a reader's card or name."""
-        found = scanning.copies(text, self.station)
+        found = scanning.find_copies_by_code(text, self.station)
         if len(found) > 1:
             self.choices = found
         elif found:
             self.lend_or_return(found[0])
-        elif box := scanning.box(text):
+        elif box := scanning.find_box_by_barcode(text):
             self.handle_box_scan(box)
         else:
             if not text.isdecimal():  # another person stands there: nothing more goes to the last, found or not
                 self.reader = None
-            self.reader = scanning.reader(text, self.request.viewer)
+            self.reader = scanning.identify_reader(text, self.request.viewer)
 
     def lend_or_return(self, copy: Copy, *, anyway: bool = False) -> None:
         """Lend a copy to the current reader, or return it if there is no reader."""
@@ -87,7 +87,9 @@ class Counter:
             self._return_copy(copy)
             return
         by, facts = self.request.viewer, {"thing": copy.item, "name": self.reader.name}
-        lent = lending.lend(copy=copy, person=self.reader, station=self.station, by=by, now=self.now, anyway=anyway)
+        lent = lending.lend_copy(
+            copy=copy, person=self.reader, station=self.station, by=by, now=self.now, anyway=anyway
+        )
         if lent.back:
             messages.info(self.request, _("%(thing)s还记在上一位名下，先还回来了。") % facts)
         if lent.firm:
@@ -104,7 +106,7 @@ class Counter:
             messages.success(self.request, said % (facts | {"day": format_short_date(lent.loan.due_on)}))
 
     def _return_copy(self, copy: Copy) -> None:
-        back = lending.take_back(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
+        back = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
         facts = {"thing": copy.item}
         if back.loan or back.found:
             messages.success(self.request, (_("归还：%(thing)s。") if back.loan else _("找到了：%(thing)s。")) % facts)
@@ -122,19 +124,19 @@ class Counter:
             messages.info(
                 self.request, _("这本书是%(home)s的。可以先放在这里借，下回装箱送回去。") % {"home": copy.home}
             )
-        if back.loan and copy.item.kind != Kind.BOOK:
+        if back.loan and copy.item.kind != ItemKind.BOOK:
             self.look_at = back.loan
 
     def handle_box_scan(self, box: Box) -> None:
         """Send a scanned box off, or receive it."""
-        box, count = boxes.move(box=box, station=self.station, by=self.request.viewer, now=self.now)
-        messages.success(self.request, box_said(box, count))
+        box, count = boxes.send_or_receive_box(box=box, station=self.station, by=self.request.viewer, now=self.now)
+        messages.success(self.request, describe_box_status(box, count))
 
     def query(self) -> str:
         """Return the query string that carries the station and reader to the next request."""
         query = {"at": str(self.station.uuid)}
         if self.reader:
-            query["reader"] = _signer(self.request).sign(str(self.reader.uuid))
+            query["reader"] = _build_reader_signer(self.request).sign(str(self.reader.uuid))
         if self.look_at:
             query["look"] = str(self.look_at.uuid)
         return urlencode(query)
@@ -163,7 +165,7 @@ class Counter:
                 return
 
 
-def box_said(box: Box, count: int) -> str:
+def describe_box_status(box: Box, count: int) -> str:
     """Return the message that says where a box is after it was scanned."""
     facts = {"count": count, "target": box.target}
     if box.sent_at:
@@ -172,16 +174,16 @@ def box_said(box: Box, count: int) -> str:
 
 
 @declare_page_access(signed_in=True, post=True)
-def line(request: Request) -> HttpResponse:
+def show_lending_counter(request: Request) -> HttpResponse:
     """Show the lending counter, where one field takes cards, names, copies and boxes, and what is pending."""
     viewer, now = request.viewer, timezone.now()
-    kept = list(stations.kept_by(viewer, to_local_date(now)))
-    if not kept and viewer.can_somewhere(stations.VERB):
+    kept = list(stations.list_managed_stations(viewer, to_local_date(now)))
+    if not kept and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")
     station = next((one for one in kept if request.GET.get("at", str(one.uuid)) == str(one.uuid)), None)
     if station is None:
         raise Http404
-    counter, wrong = Counter(request, station, now, reader_of(request, AT_THE_COUNTER)), []
+    counter, wrong = LendingCounter(request, station, now, find_scanned_reader(request, AT_THE_COUNTER)), []
     if request.method == "POST":
         sent = ScanForm(request.POST, request.FILES)
         try:
@@ -192,7 +194,7 @@ def line(request: Request) -> HttpResponse:
         wrong += [str(error) for errors in sent.errors.values() for error in errors]
         if not wrong and not counter.choices:
             return redirect(f"{request.path}?{counter.query()}")
-    hers = Loan.objects.filter(person=counter.reader, station=station, state__in=LIVE).select_related("item")
+    hers = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES).select_related("item")
     context = {
         "station": station,
         "others": [one for one in kept if one != station],
@@ -201,11 +203,11 @@ def line(request: Request) -> HttpResponse:
         "form": ScanForm(),  # always empty, or the next scan would be added to the last
         "wrong": wrong,
         "hers": [
-            (loan, build_state_cell(loan), build_due_cell(loan.due_on, to_local_date(now)))
-            for loan, _times in loans.firsts(hers.order_by("-out_at", "due_on") if counter.reader else [])
+            (loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, to_local_date(now)))
+            for loan, _times in loans.collapse_loan_series(hers.order_by("-out_at", "due_on") if counter.reader else [])
         ],
         "look": parse_uuid(request.GET.get("look", "")),
-        "piles": [] if counter.reader else loans.counted(station, to_local_date(now)),
+        "piles": [] if counter.reader else loans.count_loans_per_tab(station, to_local_date(now)),
         "boxes": []
         if counter.reader
         else Box.objects.filter(target=station, sent_at__isnull=False).select_related("station__facility"),

@@ -15,8 +15,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.sharing.actions import lending
-from mulin.apps.sharing.desk.frame import link_counter, link_sheet
-from mulin.apps.sharing.models import Kind, Loan
+from mulin.apps.sharing.desk.frame import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.models import ItemKind, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core import gate
 from mulin.core.exports import Disclosure
@@ -62,7 +62,7 @@ class LoanRow:
     times: int
 
 
-def build_state_cell(loan: Loan) -> Cell:
+def build_loan_state_cell(loan: Loan) -> Cell:
     """Build the table cell that shows a loan's state in the keepers' wording."""
     label, tone = STATES.get(loan.state, ("", ""))
     queued = loan.state == State.ASKED and loan.item.is_book
@@ -85,11 +85,11 @@ def _build_borrower_cell(row: LoanRow) -> Cell:
     return Cell(person.name if person else _("不再记着是谁"), note=group.title if group else "", tags=tags)
 
 
-def _build_renewal(request: Request, rows: list[LoanRow]) -> Action:
+def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
     def renew(_form: object) -> None:
         for loan in (row.loan for row in rows):
             with catch_refusal() as tried:
-                due = lending.renew(loan=loan, by=request.viewer, now=timezone.now()).due_on
+                due = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
                 messages.success(
                     request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": format_short_date(due)}
                 )
@@ -100,11 +100,11 @@ def _build_renewal(request: Request, rows: list[LoanRow]) -> Action:
 
 
 @declare_page_access(signed_in=True, post=True)
-def list_loans(request: Request, uuid: UUID) -> HttpResponse:
+def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
     """List a station's loans at one stage, the earliest due first."""
     viewer, now = request.viewer, timezone.now()
-    station, today = stations.kept(viewer, uuid, now), to_local_date(now)
-    piles = loans.piles(today)
+    station, today = stations.get_managed_station_or_404(viewer, uuid, now), to_local_date(now)
+    piles = loans.build_loan_tabs(today)
     name = request.GET["pile"] if request.GET.get("pile") in piles else "out"
     rows = gate.filter_visible(Loan.objects.filter(piles[name][1], station=station), viewer, "desk")
     rows = rows.select_related("item", "copy", "person", "group").order_by("due_on", "asked_at", "pk")
@@ -112,7 +112,7 @@ def list_loans(request: Request, uuid: UUID) -> HttpResponse:
         Column(gettext_lazy("图书或物品"), _build_item_cell, sort="loan__item__title"),
         Column(gettext_lazy("借用人"), _build_borrower_cell, sort="loan__person__name"),
         Column(gettext_lazy("条码"), "loan__copy__barcode", shown=False),
-        Column(gettext_lazy("状态"), lambda row: build_state_cell(row.loan)),
+        Column(gettext_lazy("状态"), lambda row: build_loan_state_cell(row.loan)),
         Column(gettext_lazy("到期日"), lambda row: build_due_cell(row.loan.due_on, today), sort="loan__due_on"),
         Column(
             _("电话"),
@@ -123,21 +123,21 @@ def list_loans(request: Request, uuid: UUID) -> HttpResponse:
     ]
     listing = Listing(
         title=gettext_lazy("借用记录"),
-        parent=link_counter(station),
+        parent=build_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=[LoanRow(*pair) for pair in loans.firsts(rows)],
+        rows=[LoanRow(*pair) for pair in loans.collapse_loan_series(rows)],
         views=[
             ListTab(title, "?" if code == name and "pile" not in request.GET else f"?pile={code}", count)
-            for code, title, count in loans.counted(station, today)
+            for code, title, count in loans.count_loans_per_tab(station, today)
         ],
         filters=[
             SearchFilter(_("名称、条码或借用人"), ["loan__item__title", "loan__copy__barcode", "loan__person__name"]),
-            ChoiceFilter("kind", _("类别"), Kind.choices, "loan__item__kind"),
+            ChoiceFilter("kind", _("类别"), ItemKind.choices, "loan__item__kind"),
             DateFilter(_("到期日"), "loan__due_on"),
         ],
         columns=columns,
         key="loan__uuid" if name in {"out", "late"} else "",
-        bulk={"renew": BulkAction(_("批量续借"), partial(_build_renewal, request), icon="history")},
+        bulk={"renew": BulkAction(_("批量续借"), partial(_build_bulk_renewal_action, request), icon="history")},
         export=Export(
             lambda found: Disclosure(
                 [row.loan.person.uuid for row in found if row.loan.person], "loans", gettext_noop("导出借用记录")
@@ -145,6 +145,6 @@ def list_loans(request: Request, uuid: UUID) -> HttpResponse:
         )
         if request.viewer.grants  # a volunteer keeper sees who borrowed what, but takes no list of it home
         else None,
-        primary=link_sheet(_("打印催还名单"), station, "late") if name == "late" else "",
+        primary=build_station_pdf_link(_("打印催还名单"), station, "late") if name == "late" else "",
     )
     return serve_list(request, listing)

@@ -16,11 +16,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions import lending, reserving, waiting
-from mulin.apps.sharing.desk.loan_list import build_state_cell
-from mulin.apps.sharing.forms import AnswerForm, HandForm, LookForm, RenewalForm
-from mulin.apps.sharing.models import WAITING, Copy, Kind, Loan
+from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
+from mulin.apps.sharing.forms import DeclineReasonForm, HandOverForm, RenewalForm, ReturnConditionForm
+from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
-from mulin.apps.sharing.rules.terms import span
+from mulin.apps.sharing.rules.terms import get_requested_span
 from mulin.core import gate, storage
 from mulin.core.exports import Disclosure, iter_column_uuids, mark_as_download
 from mulin.core.language import format_short_date
@@ -36,61 +36,63 @@ State = Loan.State
 NEXT_STEPS: dict[str, str] = {State.ASKED: "agree", State.READY: "hand", State.OUT: "look"}
 
 
-def _days(rows: list[Loan]) -> dict[str, str]:
-    return {"days": _("、").join(format_short_date(to_local_date(span(loan)[0])) for loan in rows)}
+def _format_loan_days(rows: list[Loan]) -> dict[str, str]:
+    return {"days": _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in rows)}
 
 
-def _agree(request: Request, loan: Loan, now: datetime) -> None:
-    done = reserving.agree(loan=loan, by=request.viewer, now=now)
+def _approve_and_report(request: Request, loan: Loan, now: datetime) -> None:
+    done = reserving.approve_reservation(loan=loan, by=request.viewer, now=now)
     if done.given:
-        messages.success(request, _("已同意：%(days)s。") % _days(done.given))
+        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(done.given))
     if done.taken:
-        messages.warning(request, _("%(days)s已经有人用，没有约上。") % _days(done.taken))
+        messages.warning(request, _("%(days)s已经有人用，没有约上。") % _format_loan_days(done.taken))
     if done.behind:
-        messages.warning(request, _("%(days)s另一家排在前面，请先答复那一家。") % _days(done.behind))
+        messages.warning(request, _("%(days)s另一家排在前面，请先答复那一家。") % _format_loan_days(done.behind))
 
 
-def _act(request: Request, loan: Loan, now: datetime) -> None:
+def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None:
     """Carry out a button pressed on the borrower's own page: renew, collect, cancel or confirm."""
     how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     with refusal_as_message(request):
         match request.POST.get("do"):
             case "renew" | "renew_anyway" as do:
-                due = lending.renew(anyway=do == "renew_anyway", **how).due_on
+                due = lending.renew_loan(anyway=do == "renew_anyway", **how).due_on
                 said = _("可以借到%(day)s。") % {"day": format_short_date(due)}
             case "fetch":
-                waiting.fetch(**how)
+                waiting.request_home_collection(**how)
                 said = _("记下了。社区找一位邻居上门来取。")
             case "give_up" | "give_up_all" as do:
-                waiting.give_up(whole=do == "give_up_all", **how)
+                waiting.cancel_loan_request(whole=do == "give_up_all", **how)
                 said = _("取消了。")
             case "confirm":
-                said = _("好的。%(day)s以前请再说一声。") % {"day": format_short_date(reserving.still_comes(**how))}
+                said = _("好的。%(day)s以前请再说一声。") % {
+                    "day": format_short_date(reserving.confirm_weekly_reservation(**how))
+                }
             case _:
                 raise Refusal(_("请选要做什么。"))
         messages.success(request, said)
 
 
-def _rivals(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
+def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
     """Return this and competing requests in order of precedence, each with its borrower's turns this year."""
     if loan.state != State.ASKED or loan.item.is_book:
         return []
-    live = loans.live(loan.item)
+    live = loans.list_open_loans(loan.item)
     asked = [one for one in live if one.series == loan.series and one.state == State.ASKED]
-    others = {other.series: other for one in reversed(asked) for other in loans.rivals(one, live, now)}
-    had = loans.turns(loan.item, to_local_date(now).year) if others else loans.Turns()
-    ranked = sorted([loan, *others.values()], key=lambda one: loans.precedence(one, had))
+    others = {other.series: other for one in reversed(asked) for other in loans.list_competing_requests(one, live, now)}
+    had = loans.count_turns(loan.item, to_local_date(now).year) if others else loans.TurnCounts()
+    ranked = sorted([loan, *others.values()], key=lambda one: loans.compute_request_priority(one, had))
     return [(one, had[one.taker]) for one in ranked] if others else []
 
 
-def _stranded(loan: Loan) -> list[tuple[Loan, int]]:
+def _list_stranded_reservations(loan: Loan) -> list[tuple[Loan, int]]:
     """Return the approved reservations of a thing that this loan left broken or lost."""
     if loan.item.is_book or loan.copy is None or loan.copy.state == Copy.State.KEPT:
         return []
-    return loans.firsts(one for one in loans.live(loan.item) if one.state == State.READY)
+    return loans.collapse_loan_series(one for one in loans.list_open_loans(loan.item) if one.state == State.READY)
 
 
-def _list_history(loan: Loan) -> list[TimelineItem]:
+def _list_loan_history(loan: Loan) -> list[TimelineItem]:
     items = []
     if loan.asked_at != loan.out_at:
         items.append(TimelineItem(loan.asked_at, _("提交预约"), quote=loan.words, icon="inbox"))
@@ -101,13 +103,13 @@ def _list_history(loan: Loan) -> list[TimelineItem]:
         photos = ((reverse("sharing:photo", args=[loan.uuid]), _("还回来时拍的照片")),) if loan.photo_id else ()
         icon = "check" if loan.state == State.BACK else "circle-x"
         items.append(
-            TimelineItem(loan.closed_at, str(build_state_cell(loan).text), text=text, icon=icon, photos=photos)
+            TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=text, icon=icon, photos=photos)
         )
     return items[::-1]
 
 
-def _build_hand_form(loan: Loan, *sent: Any) -> HandForm:
-    form = HandForm(*sent)
+def _build_hand_over_form(loan: Loan, *sent: Any) -> HandOverForm:
+    form = HandOverForm(*sent)
     free = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
     form.set_queryset("copy", free.filter(pk=loan.copy_id) if loan.copy_id else free.filter(~scanning.is_out))
     return form
@@ -116,16 +118,16 @@ def _build_hand_form(loan: Loan, *sent: Any) -> HandForm:
 def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekly: bool) -> dict[str, Action]:
     """Build the actions available on a loan before the item is handed over."""
     how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
-    waits, dated, behalf = loan.state in WAITING, not loan.item.is_book, _("代借用人办理")
+    waits, dated, behalf = loan.state in WAITING_STATES, not loan.item.is_book, _("代借用人办理")
 
     def confirm(_form: object) -> None:
-        day = format_short_date(reserving.still_comes(**how))
+        day = format_short_date(reserving.confirm_weekly_reservation(**how))
         messages.success(request, _("已确认，下次确认不晚于%(day)s。") % {"day": day})
 
     return {
         "agree": Action(
             _("同意借用"),
-            lambda _form: _agree(request, loan, now),
+            lambda _form: _approve_and_report(request, loan, now),
             offered=loan.state == State.ASKED and dated,
             note=_("借用人会收到通知。几家要同一天的，今年借得少的优先。"),
             success="",
@@ -133,16 +135,16 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "hand": Action(
             _("办理借出"),
-            lambda form: lending.hand_over(**form.cleaned_data, **how),
-            partial(_build_hand_form, loan),
+            lambda form: lending.hand_over_reservation(**form.cleaned_data, **how),
+            partial(_build_hand_over_form, loan),
             offered=loan.state == State.READY,
             note=_("交接记录只有借用点的管理员看得到。"),
             icon="log-out",
         ),
         "decline": Action(
             _("不同意借用"),
-            lambda form: reserving.decline(**form.cleaned_data, **how),
-            AnswerForm,
+            lambda form: reserving.decline_reservation(**form.cleaned_data, **how),
+            DeclineReasonForm,
             offered=waits and dated,
             note=_("借用人会收到通知，并看到原因。"),
             icon="circle-x",
@@ -158,7 +160,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "give_up": Action(
             _("取消本次预约"),
-            lambda _form: waiting.give_up(whole=False, **how),
+            lambda _form: waiting.cancel_loan_request(whole=False, **how),
             offered=waits,
             icon="x",
             group=behalf,
@@ -166,7 +168,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "give_up_all": Action(
             _("取消全部预约"),
-            lambda _form: waiting.give_up(whole=True, **how),
+            lambda _form: waiting.cancel_loan_request(whole=True, **how),
             offered=waits and weekly,
             icon="x",
             group=behalf,
@@ -181,14 +183,14 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     out = loan.state == State.OUT
 
     def renew(*, anyway: bool) -> None:
-        day = format_short_date(lending.renew(anyway=anyway, **how).due_on)
+        day = format_short_date(lending.renew_loan(anyway=anyway, **how).due_on)
         messages.success(request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": day})
 
     return {
         "look": Action(
             _("办理归还") if out else _("登记验收情况"),
-            lambda form: lending.look_over(**form.cleaned_data, **how),
-            LookForm,
+            lambda form: lending.record_return_condition(**form.cleaned_data, **how),
+            ReturnConditionForm,
             offered=bool(loan.copy_id) and loan.state in {State.OUT, State.BACK},
             note=_("验收记录和照片只有借用点的管理员看得到。"),
             icon="log-in",
@@ -197,7 +199,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             _("续借"),
             lambda form: renew(**form.cleaned_data),
             RenewalForm,
-            offered=out and loan.item.kind != Kind.ROOM,
+            offered=out and loan.item.kind != ItemKind.ROOM,
             success="",
             icon="history",
             note=_("按借用规则顺延到期日。超出规则的续借会记在这条记录上。"),
@@ -207,14 +209,14 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),  # older pages post it
         "fetch": Action(
             _("安排上门取书"),
-            lambda _form: waiting.fetch(**how),
+            lambda _form: waiting.request_home_collection(**how),
             offered=out and loan.item.is_book,
             icon="house",
             note=_("生成一条互助需求，由社区安排志愿者上门。"),
         ),
         "lose": Action(
             _("登记遗失"),
-            lambda _form: lending.lose(**how),
+            lambda _form: lending.mark_loan_lost(**how),
             offered=out,
             icon="circle-help",
             note=_("只作统计，不要求赔偿。以后扫到会自动恢复。"),
@@ -223,14 +225,14 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
 
 
 @declare_page_access(signed_in=True, post=True)
-def one(request: Request, uuid: UUID) -> HttpResponse:
+def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     """Show one loan with the keeper's next actions; the borrower's own buttons also post here."""
     viewer, now, hers = request.viewer, timezone.now(), "own" in request.POST
     loan = gate.get_visible_or_404(
         Loan.objects.select_related(*loans.JOINS), viewer, "own" if hers else "desk", uuid=uuid
     )
     if hers:
-        _act(request, loan, now)
+        _handle_borrower_button(request, loan, now)
         return redirect("sharing:mine")
     series = (
         []
@@ -255,13 +257,13 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
         dated=loan,
         context=lambda: {
             "loan": loan,
-            "state": build_state_cell(loan),
+            "state": build_loan_state_cell(loan),
             "due": None if loan.closed_at else build_due_cell(loan.due_on, to_local_date(now)),
             "home": get_community_title(loan.to_path),
-            "series": [(one, build_state_cell(one)) for one in series],
-            "rivals": _rivals(loan, now),
-            "stranded": _stranded(loan),
-            "history": _list_history(loan),
+            "series": [(one, build_loan_state_cell(one)) for one in series],
+            "rivals": _rank_competing_requests(loan, now),
+            "stranded": _list_stranded_reservations(loan),
+            "history": _list_loan_history(loan),
         },
     )
     next_step = NEXT_STEPS.get(loan.state, "")
@@ -270,7 +272,7 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True)
-def photo(request: Request, uuid: UUID) -> HttpResponse:
+def download_damage_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Serve the photo taken when an item was returned, to the station's keepers."""
     file = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid).photo
     if file is None or (data := storage.read_file(file.path)) is None:

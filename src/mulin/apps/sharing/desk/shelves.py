@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sharing.actions import boxes, stocktaking
-from mulin.apps.sharing.desk.frame import link_counter, link_sheet
-from mulin.apps.sharing.desk.line import box_said
-from mulin.apps.sharing.forms import BoxForm, FinishForm, ShelfForm
-from mulin.apps.sharing.models import WAITING, Box, Copy, Item, Station, Stocktake
+from mulin.apps.sharing.desk.frame import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.line import describe_box_status
+from mulin.apps.sharing.forms import BoxForm, BulkScanForm, FinishStocktakeForm
+from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, Item, Station, Stocktake
 from mulin.apps.sharing.queries import scanning, stations, stock
 from mulin.core import gate
 from mulin.core.exports import NOBODY
@@ -47,7 +47,7 @@ SHOWN = 30
 JOINS = ("station__facility", "target__facility")
 
 
-def _build_box_state(box: Box) -> Cell:
+def _build_box_state_cell(box: Box) -> Cell:
     if box.sent_at:
         return Cell(_("运送中"), style="state state--doing")
     return (
@@ -56,20 +56,20 @@ def _build_box_state(box: Box) -> Cell:
 
 
 @declare_page_access(signed_in=True, post=True)
-def box_list(request: Request, uuid: UUID) -> HttpResponse:
+def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
     """List the book boxes that are at a station, have left it or are coming to it."""
     viewer, now = request.viewer, timezone.now()
-    station = stations.kept(viewer, uuid, now)
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
 
     def build_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
-        form.set_queryset("target", stations.serving(to_local_date(now)).exclude(pk=station.pk))
+        form.set_queryset("target", stations.list_active_stations(to_local_date(now)).exclude(pk=station.pk))
         return form
 
     new = Action(
         _("新建书箱"),
         lambda form: reverse(
-            "sharing:box", args=[boxes.new_box(station=station, by=viewer, now=now, **form.cleaned_data).uuid]
+            "sharing:box", args=[boxes.create_book_box(station=station, by=viewer, now=now, **form.cleaned_data).uuid]
         ),
         build_form,
         note=_("装好以后，在“借还登记”扫箱码即发出；对方再扫一次即签收。"),
@@ -80,7 +80,7 @@ def box_list(request: Request, uuid: UUID) -> HttpResponse:
     shown = rows.filter(coming) if request.GET.get("view") == "coming" else rows
     listing = Listing(
         title=gettext_lazy("流动书箱"),
-        parent=link_counter(station),
+        parent=build_counter_link(station),
         layout=choose_base_template(viewer),
         rows=shown.select_related(*JOINS).annotate(count=Count("copies")).order_by("-pk"),
         views=[ListTab(_("全部")), ListTab(_("待签收"), "?view=coming", rows.filter(coming).count())],
@@ -90,7 +90,7 @@ def box_list(request: Request, uuid: UUID) -> HttpResponse:
                 lambda box: Cell(box.barcode, reverse("sharing:box", args=[box.uuid])),
                 sort="barcode",
             ),
-            Column(gettext_lazy("状态"), _build_box_state),
+            Column(gettext_lazy("状态"), _build_box_state_cell),
             Column(gettext_lazy("所在借用点"), lambda box: str(box.station)),
             Column(gettext_lazy("送往"), lambda box: str(box.target or "")),
             Column(gettext_lazy("册数"), "count", sort="count", numeric=True),
@@ -104,10 +104,10 @@ def box_list(request: Request, uuid: UUID) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _pack(request: Request, box: Box, form: ShelfForm, *, out: bool) -> None:
-    found = {text: scanning.copies(text, box.station) for text in form.cleaned_data["scans"]}
+def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out: bool) -> None:
+    found = {text: scanning.find_copies_by_code(text, box.station) for text in form.cleaned_data["scans"]}
     copies = [some[0] for some in found.values() if len(some) == 1]
-    left = boxes.pack(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
+    left = boxes.pack_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
     if unclear := [text[:40] for text, some in found.items() if len(some) != 1]:
         messages.warning(request, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": _("、").join(unclear)})
     if left:
@@ -116,11 +116,13 @@ def _pack(request: Request, box: Box, form: ShelfForm, *, out: bool) -> None:
 
 
 @declare_page_access(signed_in=True, post=True)
-def box(request: Request, uuid: UUID) -> HttpResponse:
+def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     """Show one book box to the keepers of its sending and receiving stations."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
-    ends = [one for one in stations.kept_by(viewer, to_local_date(now)) if one in (row.station, row.target)]
+    ends = [
+        one for one in stations.list_managed_stations(viewer, to_local_date(now)) if one in (row.station, row.target)
+    ]
     if not ends:
         raise Http404
     own_end = row.target if row.sent_at else row.station
@@ -129,12 +131,14 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_target_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
-        form.set_queryset("target", stations.serving(to_local_date(now)))
+        form.set_queryset("target", stations.list_active_stations(to_local_date(now)))
         form.set_queryset("fill", None)
         return form
 
     def move(_form: object) -> str:
-        messages.success(request, box_said(*boxes.move(box=row, station=here, by=viewer, now=now)))
+        messages.success(
+            request, describe_box_status(*boxes.send_or_receive_box(box=row, station=here, by=viewer, now=now))
+        )
         return listed
 
     actions = {
@@ -148,8 +152,8 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "pack": Action(
             _("扫码装箱"),
-            lambda form: _pack(request, row, form, out="out" in request.POST),
-            ShelfForm,
+            lambda form: _pack_scanned_copies(request, row, form, out="out" in request.POST),
+            BulkScanForm,
             offered=packs,
             success="",
             icon="plus",
@@ -157,8 +161,8 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "unpack": Action(
             _("扫码取出"),
-            lambda form: _pack(request, row, form, out=True),
-            ShelfForm,
+            lambda form: _pack_scanned_copies(request, row, form, out=True),
+            BulkScanForm,
             offered=packs,
             success="",
             icon="minus",
@@ -166,7 +170,7 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "target": Action(
             _("更改目的地"),
-            lambda form: boxes.address(box=row, target=form.cleaned_data["target"], by=viewer, now=now),
+            lambda form: boxes.set_box_destination(box=row, target=form.cleaned_data["target"], by=viewer, now=now),
             build_target_form,
             offered=row.station in ends,
             icon="route",
@@ -181,45 +185,53 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
         layout=choose_base_template(viewer),
         template="sharing/box.html",
         facts="sharing/box_facts.html",
-        context=lambda: {"box": row, "copies": list(copies), "state": _build_box_state(row)},
+        context=lambda: {"box": row, "copies": list(copies), "state": _build_box_state_cell(row)},
     )
-    links = [link_sheet(_("打印标签"), here, "labels", box=row.barcode)]
+    links = [build_station_pdf_link(_("打印标签"), here, "labels", box=row.barcode)]
     return serve_record(request, record, actions, next_step="move" if row.target else "target", links=links)
 
 
 @declare_page_access(signed_in=True, post=True)
-def stocktake(request: Request, uuid: UUID) -> HttpResponse:
+def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
     """Take shelf scans for a stocktake, over several days if needed, and show what is missing or misplaced."""
     viewer, now = request.viewer, timezone.now()
-    station = stations.kept(viewer, uuid, now)
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
     if get_requested_action(request) == "finish":
         finish = Action(
             _("结束盘点"),
-            lambda form: stocktaking.finish(station=station, by=viewer, now=now, **form.cleaned_data),
-            FinishForm,
+            lambda form: stocktaking.finish_stocktake(station=station, by=viewer, now=now, **form.cleaned_data),
+            FinishStocktakeForm,
             note=_("已盘和未找到的件数记入公开台账。再扫码就是新的一次盘点。"),
         )
         subject = ActionSubject(
-            title=_("盘点"), url=request.path, parent=link_counter(station), layout=choose_base_template(viewer)
+            title=_("盘点"), url=request.path, parent=build_counter_link(station), layout=choose_base_template(viewer)
         )
-        running = stock.running(station)
+        running = stock.find_running_stocktake(station)
         unseen = (
-            Item.objects.filter(pk__in=stock.missing(running).values("item"), loans__state__in=WAITING)
+            Item.objects.filter(
+                pk__in=stock.list_missing_copies(running).values("item"), loans__state__in=WAITING_STATES
+            )
             if running
             else ()
         )
         return serve_action(request, subject, add_dependency_check(request, finish, *set(unseen)), "finish")
-    form = ShelfForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
+    form = BulkScanForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
         with refusal_as_form_error(form):
             scans = form.cleaned_data["scans"]
-            for copy in stocktaking.sight(station=station, scans=scans, by=viewer, now=now) if scans else []:
+            for copy in (
+                stocktaking.record_stocktake_scans(station=station, scans=scans, by=viewer, now=now) if scans else []
+            ):
                 messages.info(request, _("%(thing)s原来就在架上，已经改过来了。") % {"thing": copy.item})
             return redirect("sharing:stocktake", uuid)
     latest = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
     running = next((one for one in latest if one.ended_at is None), None)
     context = {"station": station, "form": form, "running": running, "past": [one for one in latest if one.ended_at]}
     if running:
-        missing = stock.missing(running)
-        context |= {"found": stock.findings(running), "missing": missing[:SHOWN], "missing_count": missing.count()}
+        missing = stock.list_missing_copies(running)
+        context |= {
+            "found": stock.compute_stocktake_findings(running),
+            "missing": missing[:SHOWN],
+            "missing_count": missing.count(),
+        }
     return render(request, "sharing/stocktake.html", context, status=get_form_status_code(request))

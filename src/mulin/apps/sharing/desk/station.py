@@ -18,12 +18,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
 from mulin.apps.sharing.actions import setup
-from mulin.apps.sharing.desk.frame import link_counter
-from mulin.apps.sharing.desk.line import reader_of
-from mulin.apps.sharing.forms import LabelsForm, RuleForm, StationForm
+from mulin.apps.sharing.desk.frame import build_counter_link
+from mulin.apps.sharing.desk.line import find_scanned_reader
+from mulin.apps.sharing.forms import LabelsForm, LendingRuleForm, StationForm
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.apps.sharing.queries import scanning, stations, stock
-from mulin.apps.sharing.queries.catalogue import GONE
+from mulin.apps.sharing.queries.catalogue import GONE_STATES
 from mulin.apps.sharing.queries.loans import JOINS
 from mulin.core import gate
 from mulin.core.access import naming
@@ -45,29 +45,33 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-BATCH = 240
+LABELS_PER_BATCH = 240
 
 
-@declare_page_access(verb=stations.VERB, post=True)
-def open_station(request: Request) -> HttpResponse:
+@declare_page_access(verb=stations.LEND_PERMISSION, post=True)
+def set_up_station(request: Request) -> HttpResponse:
     """Show the form that lets a group lend at a facility, or hands a station over to another group."""
     viewer, now = request.viewer, timezone.now()
 
     def build_form(*sent: Any) -> StationForm:
-        form, near = StationForm(*sent), viewer.build_scope_filter(stations.VERB) | Q(place__parent=None)
-        form.set_queryset("facility", stations.possible(viewer, to_local_date(now)))
+        form, near = StationForm(*sent), viewer.build_scope_filter(stations.LEND_PERMISSION) | Q(place__parent=None)
+        form.set_queryset("facility", stations.list_eligible_facilities(viewer, to_local_date(now)))
         form.set_queryset("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
         return form
 
     action = Action(
         _("开设借用点"),
-        lambda form: reverse("sharing:add", args=[setup.open_station(by=viewer, now=now, **form.cleaned_data).uuid]),
+        lambda form: reverse(
+            "sharing:add", args=[setup.open_lending_station(by=viewer, now=now, **form.cleaned_data).uuid]
+        ),
         build_form,
         note=_("借用点和管理组织会公开。已开设的再选一次，就是更换管理组织。"),
         success=_("可以登记书和东西了。在这个组织里任职的人，凭邻里卡就能办借还。"),
         intro="sharing/open.html",
     )
-    has_station = stations.kept_by(viewer, to_local_date(now)).exists()  # without one the counter leads back here
+    has_station = stations.list_managed_stations(
+        viewer, to_local_date(now)
+    ).exists()  # without one the counter leads back here
     subject = (
         ActionSubject(title=_("借还登记"), url=reverse("sharing:line"))
         if has_station
@@ -77,25 +81,25 @@ def open_station(request: Request) -> HttpResponse:
 
 
 def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Action:
-    def build_form(data: Any = None, files: Any = None) -> RuleForm:
-        form = RuleForm(data, files, initial={"starts_on": to_local_date(now)})
+    def build_form(data: Any = None, files: Any = None) -> LendingRuleForm:
+        form = LendingRuleForm(data, files, initial={"starts_on": to_local_date(now)})
         if not viewer.can_somewhere("rules.set"):
             form.set_queryset("everywhere", None)
         return form
 
-    def set_rule(form: RuleForm) -> None:
+    def set_rule(form: LendingRuleForm) -> None:
         data = dict(form.cleaned_data)
         code = data.pop("barcode")
-        items = {copy.item for copy in scanning.copies(code, station)}
+        items = {copy.item for copy in scanning.find_copies_by_code(code, station)}
         require(not code or len(items) == 1, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": code})
-        setup.set_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
+        setup.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
 
     note = _("规则记入公开台账，从生效日期起适用。")
     return Action(_("新增借用规则"), set_rule, build_form, note=note, icon="plus")
 
 
 def _list_rule_history(station: Station) -> list[TimelineItem]:
-    rows = list(stations.rules(station).select_related("item")[:20])
+    rows = list(stations.list_station_rules(station).select_related("item")[:20])
     names = naming.get_public_actor_names(rule.set_by for rule in rows)
     return [
         TimelineItem(
@@ -112,21 +116,21 @@ def _list_rule_history(station: Station) -> list[TimelineItem]:
 
 
 @declare_page_access(signed_in=True, post=True)
-def rules(request: Request, uuid: UUID) -> HttpResponse:
+def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
     """Show a station's keepers and its lending rules with their sources."""
     viewer, now = request.viewer, timezone.now()
-    station, today = stations.kept(viewer, uuid, now), to_local_date(now)
+    station, today = stations.get_managed_station_or_404(viewer, uuid, now), to_local_date(now)
     record = Record(
         title=_("管理员与规则"),
         url=request.path,
-        parent=link_counter(station),
+        parent=build_counter_link(station),
         layout=choose_base_template(viewer),
         template="sharing/rules.html",
         facts="sharing/station_facts.html",
         default_post="rule",
         context=lambda: {
             "station": station,
-            "terms": stations.terms_by_kind(station, today).items(),
+            "terms": stations.get_terms_by_kind(station, today).items(),
             "history": partial(_list_rule_history, station),
             "keepers": list_office_holders(station.group, today),
         },
@@ -134,46 +138,47 @@ def rules(request: Request, uuid: UUID) -> HttpResponse:
     links = [Link(_("安排值班"), f"{reverse('culture:new')}?kind=shift&group={station.group.uuid}", "calendar-days")]
     if viewer.can("places.edit", station.group.place_path):
         links.append(Link(_("任命管理员"), reverse("offices", args=[station.group.uuid]), "users-round"))
-    if viewer.can(stations.VERB, station.place_path):
+    if viewer.can(stations.LEND_PERMISSION, station.place_path):
         links.append(Link(_("开设借用点"), reverse("sharing:open"), "plus"))
     actions = {"rule": _build_rule_action(viewer, station, now)}
     return serve_record(request, record, actions, next_step="rule", links=links)
 
 
-def _labels(request: Request, station: Station) -> HttpResponse:
+def _serve_labels_pdf(request: Request, station: Station) -> HttpResponse:
     """Serve the labels of a box, of one item's copies, or of a batch of copies added since a day."""
-    rows = Copy.objects.filter(home=station).exclude(state__in=GONE).select_related("item").order_by("pk")
-    if box := scanning.box(request.GET.get("box", "")):
-        return paper.box_label(box, station)
-    if found := scanning.copies(request.GET.get("like", ""), station):
-        return paper.labels(list(rows.filter(item=found[0].item)[:BATCH]), station)
+    rows = Copy.objects.filter(home=station).exclude(state__in=GONE_STATES).select_related("item").order_by("pk")
+    if box := scanning.find_box_by_barcode(request.GET.get("box", "")):
+        return paper.render_box_labels(box, station)
+    if found := scanning.find_copies_by_code(request.GET.get("like", ""), station):
+        return paper.render_copy_labels(list(rows.filter(item=found[0].item)[:LABELS_PER_BATCH]), station)
     form = LabelsForm(request.GET)
     require(form.is_valid(), _("请写哪天起登记的，第几批。"))
-    start = (form.cleaned_data["part"] - 1) * BATCH
-    return paper.labels(
-        list(rows.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + BATCH]), station
+    start = (form.cleaned_data["part"] - 1) * LABELS_PER_BATCH
+    return paper.render_copy_labels(
+        list(rows.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + LABELS_PER_BATCH]),
+        station,
     )
 
 
 @declare_page_access(signed_in=True)
-def sheet(request: Request, uuid: UUID, what: str) -> HttpResponse:
+def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Download a station's PDF: overdue list, new books, labels, missing copies or a reader's receipt."""
     viewer, now = request.viewer, timezone.now()
-    station = stations.kept(viewer, uuid, now)
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
     with refusal_as_message(request, messages.WARNING):
         if what == "late":
-            return paper.late(station, viewer, now)
+            return paper.render_overdue_list(station, viewer, now)
         if what == "new":
-            return paper.new_books(station, request.build_absolute_uri(reverse("sharing:catalogue")), now)
+            return paper.render_new_books_poster(station, request.build_absolute_uri(reverse("sharing:catalogue")), now)
         if what == "labels":
-            return _labels(request, station)
-        if what == "missing" and (running := stock.running(station)):
-            return paper.missing(running, now)
+            return _serve_labels_pdf(request, station)
+        if what == "missing" and (running := stock.find_running_stocktake(station)):
+            return paper.render_missing_copies(running, now)
         if what == "slip":
-            reader = reader_of(request, timedelta(minutes=30))
+            reader = find_scanned_reader(request, timedelta(minutes=30))
             if reader is None:
                 raise Refusal(_("隔得太久了，请再扫一次卡。"))
             hers = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
-            return paper.slip(reader, list(hers.select_related(*JOINS).order_by("due_on", "pk")), now)
+            return paper.render_loan_receipt(reader, list(hers.select_related(*JOINS).order_by("due_on", "pk")), now)
         raise Http404
     return redirect(f"{reverse('sharing:line')}?at={station.uuid}")

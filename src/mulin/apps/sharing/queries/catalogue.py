@@ -9,65 +9,67 @@ from typing import Any
 from django.db.models import Exists, OuterRef, QuerySet, Subquery
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sharing.models import HOLDING, Copy, Item, Kind, Loan, Station
+from mulin.apps.sharing.models import HOLDING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.rules import codes
-from mulin.apps.sharing.rules.classes import shelf_key
+from mulin.apps.sharing.rules.classes import compute_shelf_key
 from mulin.core.records import search
 
 ITEM = "item"
-GONE = (Copy.State.LOST, Copy.State.WITHDRAWN)
-is_taken = Exists(Loan.objects.filter(copy=OuterRef("pk"), state__in=HOLDING))
+GONE_STATES = (Copy.State.LOST, Copy.State.WITHDRAWN)
+is_taken = Exists(Loan.objects.filter(copy=OuterRef("pk"), state__in=HOLDING_STATES))
 
 
-def text_of(item: Item) -> search.SearchText:
+def build_item_search_text(item: Item) -> search.SearchText:
     """Build the text under which an item is indexed for search."""
     return search.SearchText(item.pk, "\n".join(filter(None, (item.title, item.author, item.publisher, item.about))))
 
 
-def _texts(keys: Sequence[int] | None) -> Iterator[search.SearchText]:
+def _list_search_texts(keys: Sequence[int] | None) -> Iterator[search.SearchText]:
     rows = Item.objects.order_by("pk").only("title", "author", "publisher", "about")
-    return map(text_of, (rows if keys is None else rows.filter(pk__in=keys)).iterator(chunk_size=2000))
+    return map(build_item_search_text, (rows if keys is None else rows.filter(pk__in=keys)).iterator(chunk_size=2000))
 
 
-def register() -> None:
-    search.register(search.SearchKind(ITEM, _("能借的书和东西"), Item.objects.count, _texts))
+def register_search() -> None:
+    search.register(search.SearchKind(ITEM, _("能借的书和东西"), Item.objects.count, _list_search_texts))
 
 
-def found(words: str = "", *, kind: str = "", letter: str = "", station: Station | None = None) -> QuerySet[Item]:
+def search_catalogue(
+    words: str = "", *, kind: str = "", letter: str = "", station: Station | None = None
+) -> QuerySet[Item]:
     """Return the matching items that still have a copy: newest first, or in shelf order within a class."""
-    there = Copy.objects.filter(item=OuterRef("pk")).exclude(state__in=GONE)
+    there = Copy.objects.filter(item=OuterRef("pk")).exclude(state__in=GONE_STATES)
     rows = Item.objects.filter(Exists(there.filter(station=station) if station else there))
     if kind:
         rows = rows.filter(kind=kind)
     if letter:
-        rows = rows.filter(shelf__gte=shelf_key(letter), shelf__lt=shelf_key(chr(ord(letter) + 1)))
-    if isbn := codes.isbn(words):
+        rows = rows.filter(shelf__gte=compute_shelf_key(letter), shelf__lt=compute_shelf_key(chr(ord(letter) + 1)))
+    if isbn := codes.parse_isbn(words):
         return rows.filter(isbn=isbn).order_by("-pk")
     return rows.order_by("shelf", "pk") if letter and not words else search.filter_by_search(rows, ITEM, words)
 
 
-def copies(items: Iterable[Item]) -> QuerySet[Any]:
+def list_item_copies(items: Iterable[Item]) -> QuerySet[Any]:
     """Return the copies of some items, annotated with `taken` and, for those on loan, the due day `until`."""
     until = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")
     rows = Copy.objects.filter(item__in=items).select_related("station__facility", "home__group")
     return rows.annotate(taken=is_taken, until=Subquery(until[:1])).order_by("station", "pk")
 
 
-def with_places(items: Sequence[Item], stations: Sequence[Station]) -> list[tuple[Item, list[Station]]]:
+def pair_items_with_stations(items: Sequence[Item], stations: Sequence[Station]) -> list[tuple[Item, list[Station]]]:
     """Pair each item with those of the given stations at which a copy is available now."""
     free = set(Copy.objects.filter(~is_taken, item__in=items, state=Copy.State.KEPT).values_list("item", "station"))
     return [(item, [one for one in stations if (item.pk, one.pk) in free]) for item in items]
 
 
-def on_shelves(station: Station) -> QuerySet[Copy]:
+def list_shelved_copies(station: Station) -> QuerySet[Copy]:
     """Return the copies that should be on a station's shelves now, in shelf order."""
     out = Loan.objects.filter(state=Loan.State.OUT, copy__isnull=False).values("copy")
     rows = Copy.objects.filter(station=station, state=Copy.State.KEPT).exclude(pk__in=out)
-    return rows.exclude(item__kind=Kind.ROOM).select_related("item").order_by("item__shelf", "item", "pk")
+    return rows.exclude(item__kind=ItemKind.ROOM).select_related("item").order_by("item__shelf", "item", "pk")
 
 
-def new_books(path: str, since: datetime, until: datetime) -> QuerySet[Copy]:
+def list_new_books(path: str, since: datetime, until: datetime) -> QuerySet[Copy]:
     """Return the books added within a place in a period, latest first, except imported ones, which may be old."""
-    rows = Copy.objects.filter(item__kind=Kind.BOOK, state=Copy.State.KEPT, station__place_path__startswith=path)
+    rows = Copy.objects.filter(item__kind=ItemKind.BOOK, state=Copy.State.KEPT, station__place_path__startswith=path)
     new = rows.filter(added_at__gt=since, added_at__lte=until, imported=False)
     return new.select_related("item", "station__facility").order_by("-pk")

@@ -11,17 +11,17 @@ from datetime import date
 
 from django.db.models import Count, Q, QuerySet
 
-from mulin.apps.sharing.models import LENT, Kind, Loan
+from mulin.apps.sharing.models import LENT_STATES, ItemKind, Loan
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import list_communities
 from mulin.core.records.days import end_of_day, start_of_day
 
-LEAST = 10
-Sums = list[tuple[str, list[int | None]]]
+MIN_PUBLISHED_COUNT = 10
+TotalsTable = list[tuple[str, list[int | None]]]
 
 
 @dataclass(frozen=True)
-class Year:
+class AnnualLendingTotals:
     """The lending totals of one year, by community and by kind of item.
 
     `homes` gives for each community what its own people borrowed there, what it lent to others, what it
@@ -29,26 +29,28 @@ class Year:
     city to village and back.
     """
 
-    homes: Sums
-    kinds: Sums
+    homes: TotalsTable
+    kinds: TotalsTable
     lost: int | None
 
 
-def shown(count: int) -> int | None:
+def suppress_small_count(count: int) -> int | None:
     """Return a count if it is large enough to publish, else None."""
-    return count if count >= LEAST else None
+    return count if count >= MIN_PUBLISHED_COUNT else None
 
 
-def lent(first: date, last: date) -> QuerySet[Loan]:
+def list_loans_in_period(first: date, last: date) -> QuerySet[Loan]:
     """Return the loans that went out between two days, inclusive."""
-    return Loan.objects.filter(state__in=LENT, out_at__gte=start_of_day(first), out_at__lt=end_of_day(last))
+    return Loan.objects.filter(state__in=LENT_STATES, out_at__gte=start_of_day(first), out_at__lt=end_of_day(last))
 
 
-def of_year(year: int) -> Year:
+def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
     """Compute a year's lending totals, with communities in the order of their codes, not ranked."""
     places = list(list_communities().order_by("path"))
     villages = {place.path for place in places if place.kind == PlaceKind.VILLAGE}
-    rows = Loan.objects.filter(Q(state__in=LENT, out_at__year=year) | Q(state=Loan.State.MISSED, closed_at__year=year))
+    rows = Loan.objects.filter(
+        Q(state__in=LENT_STATES, out_at__year=year) | Q(state=Loan.State.MISSED, closed_at__year=year)
+    )
     sums = Counter[tuple[str, str]]()
     for source, target, kind, state, count in rows.values_list("from_path", "to_path", "item__kind", "state").annotate(
         Count("pk")
@@ -62,8 +64,11 @@ def of_year(year: int) -> Year:
         if (source in villages) != (target in villages):
             sums[kind, "to city" if source in villages else "to village"] += count
     columns = ("own", "lent", "borrowed", "missed")
-    return Year(
-        [(place.title, [shown(sums[place.path, column]) for column in columns]) for place in places],
-        [(str(kind.label), [shown(sums[kind.value, way]) for way in ("to village", "to city")]) for kind in Kind],
-        shown(sums["", Loan.State.LOST.value]),
+    return AnnualLendingTotals(
+        [(place.title, [suppress_small_count(sums[place.path, column]) for column in columns]) for place in places],
+        [
+            (str(kind.label), [suppress_small_count(sums[kind.value, way]) for way in ("to village", "to city")])
+            for kind in ItemKind
+        ],
+        suppress_small_count(sums["", Loan.State.LOST.value]),
     )

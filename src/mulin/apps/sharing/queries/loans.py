@@ -9,27 +9,37 @@ from datetime import date, datetime
 from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.models import HOLDING, LENT, LIVE, Copy, Item, Kind, Loan, Station, Turn
-from mulin.apps.sharing.rules.terms import kept_span, span, touches
+from mulin.apps.sharing.models import (
+    HOLDING_STATES,
+    LENT_STATES,
+    OPEN_STATES,
+    Copy,
+    Item,
+    ItemKind,
+    Loan,
+    Station,
+    Turn,
+)
+from mulin.apps.sharing.rules.terms import get_blocked_span, get_requested_span, overlaps_period
 from mulin.core.places.bookings import Booking
 from mulin.core.records.definitions import MonthRange
 
 State = Loan.State
-Turns = Counter[tuple[str, int | None]]
+TurnCounts = Counter[tuple[str, int | None]]
 JOINS = ("item", "copy", "person", "group", "station__facility")
 
 
-def late(today: date) -> Q:
+def build_overdue_filter(today: date) -> Q:
     """Build the filter for loans that are overdue or whose borrower no longer lives here."""
     return Q(state=State.OUT) & (Q(due_on__lt=today) | Q(person__left_on__isnull=False))
 
 
-def piles(today: date) -> dict[str, tuple[str, Q]]:
+def build_loan_tabs(today: date) -> dict[str, tuple[str, Q]]:
     """Return the title and filter of each tab of a station's loan list, keyed by its name in the URL."""
-    book = Q(item__kind=Kind.BOOK)
+    book = Q(item__kind=ItemKind.BOOK)
     return {
         "out": (_("借出中"), Q(state=State.OUT)),
-        "late": (_("逾期未还"), late(today)),
+        "late": (_("逾期未还"), build_overdue_filter(today)),
         "asked": (_("待审核"), Q(state=State.ASKED) & ~book),
         "held": (_("待取书"), Q(state=State.READY) & book),
         "agreed": (_("已预约"), Q(state=State.READY) & ~book),
@@ -37,22 +47,22 @@ def piles(today: date) -> dict[str, tuple[str, Q]]:
     }
 
 
-def counted(station: Station, today: date) -> list[tuple[str, str, int]]:
+def count_loans_per_tab(station: Station, today: date) -> list[tuple[str, str, int]]:
     """Return the name, title and size of each tab of a station's loans; a request's dates count once."""
-    named = piles(today)
-    sizes = Loan.objects.filter(station=station, state__in=LIVE).aggregate(
+    named = build_loan_tabs(today)
+    sizes = Loan.objects.filter(station=station, state__in=OPEN_STATES).aggregate(
         **{name: Count("series", filter=rows, distinct=True) for name, (_title, rows) in named.items()}
     )
     return [(name, title, sizes[name]) for name, (title, _rows) in named.items()]
 
 
-def live(item: Item) -> list[Loan]:
+def list_open_loans(item: Item) -> list[Loan]:
     """Return an item's requests and current loans, in the order they were requested."""
-    rows = Loan.objects.filter(item=item, state__in=LIVE).select_related("person", "group", "station__facility")
+    rows = Loan.objects.filter(item=item, state__in=OPEN_STATES).select_related("person", "group", "station__facility")
     return list(rows.order_by("asked_at", "pk"))
 
 
-def firsts(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
+def collapse_loan_series(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
     """Return the first loan of each request with its number of loans, split by state and reason."""
     found: dict[object, list[Loan]] = {}
     for loan in loans:
@@ -60,7 +70,7 @@ def firsts(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
     return [(rows[0], len(rows)) for rows in found.values()]
 
 
-def places_in_queues(books: Collection[int]) -> dict[int, int]:
+def compute_queue_positions(books: Collection[int]) -> dict[int, int]:
     """Return the position, from 1, of each loan queueing for these books at its station."""
     rows = Loan.objects.filter(item__in=books, state=State.ASKED).order_by("asked_at", "pk")
     lengths, places = Counter[tuple[int, int]](), {}
@@ -70,7 +80,7 @@ def places_in_queues(books: Collection[int]) -> dict[int, int]:
     return places
 
 
-def find_waiting_at_home(copy: Copy) -> Loan | None:
+def find_request_at_home_station(copy: Copy) -> Loan | None:
     """Return the oldest request for a book at a copy's home station, if the copy is at another."""
     if copy.station_id == copy.home_id:
         return None
@@ -78,40 +88,47 @@ def find_waiting_at_home(copy: Copy) -> Loan | None:
     return rows.select_related("station__facility").order_by("asked_at", "pk").first()
 
 
-def stock(item: Item) -> int:
+def count_lendable_copies(item: Item) -> int:
     """Count an item's copies that are in a lendable state, including those now on loan."""
     return Copy.objects.filter(item=item, state=Copy.State.KEPT).count()
 
 
-def turns(item: Item, year: int) -> Turns:
+def count_turns(item: Item, year: int) -> TurnCounts:
     """Count how often each person or group had an item in a year, including approved reservations."""
-    rows = Loan.objects.filter(item=item, state__in=(State.READY, *LENT), starts_at__year=year).only("person", "group")
+    rows = Loan.objects.filter(item=item, state__in=(State.READY, *LENT_STATES), starts_at__year=year).only(
+        "person", "group"
+    )
     forgotten = Turn.objects.filter(item=item, year=year).values_list("person", flat=True)
     return Counter([*(loan.taker for loan in rows), *(("person", person) for person in forgotten)])
 
 
-def rivals(loan: Loan, others: Iterable[Loan], now: datetime) -> list[Loan]:
+def list_competing_requests(loan: Loan, others: Iterable[Loan], now: datetime) -> list[Loan]:
     """Return the pending requests of other people or groups that overlap a loan's period."""
     asked = (one for one in others if one.state == State.ASKED and one.taker != loan.taker)
-    return [one for one in asked if touches(one, *kept_span(loan), now)]
+    return [one for one in asked if overlaps_period(one, *get_blocked_span(loan), now)]
 
 
-def precedence(loan: Loan, had: Turns) -> tuple[int, datetime, int]:
+def compute_request_priority(loan: Loan, had: TurnCounts) -> tuple[int, datetime, int]:
     """Return a sort key that puts first whoever had the item less often, then whoever asked first."""
     return had[loan.taker], loan.asked_at, loan.pk
 
 
-def booked(rooms: Collection[int], first: datetime, last: datetime) -> list[Booking]:
+def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datetime) -> list[Booking]:
     """Return the room bookings made by loans; a group is named in them, a resident is not."""
-    rows = Loan.objects.filter(item__facility__in=rooms, state__in=HOLDING, starts_at__lt=last, ends_at__gt=first)
+    rows = Loan.objects.filter(
+        item__facility__in=rooms, state__in=HOLDING_STATES, starts_at__lt=last, ends_at__gt=first
+    )
     return [
         Booking(
-            loan.item.facility_id or 0, *span(loan), str(loan.uuid), loan.group.title if loan.group else _("邻居借用")
+            loan.item.facility_id or 0,
+            *get_requested_span(loan),
+            str(loan.uuid),
+            loan.group.title if loan.group else _("邻居借用"),
         )
         for loan in rows.select_related("item", "group")
     ]
 
 
-def borrowers(span: MonthRange) -> QuerySet[Loan, int | None]:
+def list_borrower_ids(span: MonthRange) -> QuerySet[Loan, int | None]:
     """Return the ids of the people who borrowed in a period, as far as the loans are not yet anonymised."""
     return Loan.objects.filter(**span.build_range_lookups("out_at")).values_list("person", flat=True)

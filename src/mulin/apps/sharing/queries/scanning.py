@@ -28,36 +28,36 @@ _ONE_SCAN = re.compile(r"[!-~]{6,}")
 is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 
 
-def on_photo(photo: bytes) -> list[str]:
+def read_barcodes_from_photo(photo: bytes) -> list[str]:
     """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
     found = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
     require(found, _("照片上没有找到条码。请凑近一点、拿稳再拍，或者把条码下面的数字打进来。"))
-    printed = [code for code in found if len(code) >= 13 and codes.isbn(code)]
+    printed = [code for code in found if len(code) >= 13 and codes.parse_isbn(code)]
     labelled = any(code not in printed and "://" not in code for code in found)
     return [code for code in found if not (labelled and code in printed)]
 
 
-def scans(line: str) -> list[str]:
+def split_scans(line: str) -> list[str]:
     """Split a line into scans if a scanner separated them with spaces; otherwise return it as one.
 
-    >>> scans("7K3Q-9XHB 1010000011"), scans("王桂芳 3-201"), scans("7K3Q 9XHB"), scans(" ")
+    >>> split_scans("7K3Q-9XHB 1010000011"), split_scans("王桂芳 3-201"), split_scans("7K3Q 9XHB"), split_scans(" ")
     (['7K3Q-9XHB', '1010000011'], ['王桂芳 3-201'], ['7K3Q 9XHB'], [])
     """
     words = line.split()
     return words if all(map(_ONE_SCAN.fullmatch, words)) else [collapse_whitespace(line)]
 
 
-def copies(text: str, station: Station) -> list[Copy]:
+def find_copies_by_code(text: str, station: Station) -> list[Copy]:
     """Return the copies with a barcode, or else the station's copies with that ISBN.
 
     If several share a barcode, those on another station's shelves are ruled out.
     """
-    code = codes.bare(text)
+    code = codes.normalize_code(text)
     if not codes.is_barcode(code):
         return []
     rows = Copy.objects.select_related("item").order_by("pk")
     found = list(rows.filter(barcode=code))
-    if not found and (isbn := codes.isbn(code)):
+    if not found and (isbn := codes.parse_isbn(code)):
         here = Q(station=station, item__in=Item.objects.filter(isbn=isbn))
         found = list(rows.filter(here).exclude(state=Copy.State.WITHDRAWN))
     if len(found) < 2:
@@ -67,13 +67,13 @@ def copies(text: str, station: Station) -> list[Copy]:
     return [*(near or alike)]
 
 
-def box(text: str) -> Box | None:
+def find_box_by_barcode(text: str) -> Box | None:
     """Return the book box with a scanned barcode, or None."""
-    code = codes.bare(text)
+    code = codes.normalize_code(text)
     return Box.objects.filter(barcode=code).first() if codes.is_barcode(code) else None
 
 
-def card_holder(text: str) -> Person | None:
+def find_card_holder(text: str) -> Person | None:
     """Return the holder of a scanned neighbour card or savings card number, or None."""
     with suppress(ValueError):  # no address after all
         if card := find_scanned_or_typed_card(text):
@@ -82,18 +82,18 @@ def card_holder(text: str) -> Person | None:
     return Person.objects.filter(pk=holder).first() if holder else None
 
 
-def reader(text: str, viewer: Viewer) -> Person:
+def identify_reader(text: str, viewer: Viewer) -> Person:
     """Return the person identified by a card, or by name and address; refuse if it is unclear.
 
     A worker needs no address if only one resident of that name is visible to her.
     """
-    if holder := card_holder(text):
+    if holder := find_card_holder(text):
         return holder
     said = {"text": text[:60]}
     require("://" not in text, _("这张卡不认识。请扫邻里卡，或者写姓名和门牌。"))
-    if codes.isbn(text):
+    if codes.parse_isbn(text):
         raise Refusal(_("书号 %(text)s 的书，这里还没有登记。") % said)
-    if codes.is_barcode(codes.bare(text)):
+    if codes.is_barcode(codes.normalize_code(text)):
         raise Refusal(_("没有“%(text)s”这个条码或者卡号。请再扫一次。") % said)
     # A keeper finds a reader of any community by her whole name and door, and is shown nothing that she did not type.
     root = find_subdistrict()

@@ -8,8 +8,8 @@ from uuid import UUID
 from django.db.models import Q, QuerySet, Value
 from django.http import Http404
 
-from mulin.apps.sharing.models import Item, Kind, Rule, Station
-from mulin.apps.sharing.rules.terms import Terms, holding
+from mulin.apps.sharing.models import Item, ItemKind, Rule, Station
+from mulin.apps.sharing.rules.terms import LendingTerms, select_lending_terms
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.places.models import Facility
@@ -19,65 +19,67 @@ from mulin.core.places.walking import build_in_force_filter
 from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.days import ZONE, to_local_date
 
-VERB, LIBRARY, SATURDAY = "things.lend", "library", 5
+LEND_PERMISSION, LIBRARY, SATURDAY = "things.lend", "library", 5
 
 
-def every() -> QuerySet[Station]:
+def list_stations() -> QuerySet[Station]:
     """Return all lending stations, in the order in which they were opened."""
     return Station.objects.select_related("facility").order_by("number")
 
 
-def serving(today: date) -> QuerySet[Station]:
+def list_active_stations(today: date) -> QuerySet[Station]:
     """Return the lending stations whose facility has not been closed."""
-    return every().filter(Q(facility__ends_on=None) | Q(facility__ends_on__gte=today))
+    return list_stations().filter(Q(facility__ends_on=None) | Q(facility__ends_on__gte=today))
 
 
-def kept_by(viewer: Viewer, today: date) -> QuerySet[Station]:
+def list_managed_stations(viewer: Viewer, today: date) -> QuerySet[Station]:
     """Return the stations that the viewer keeps, as an office holder of their group or a worker of the place."""
     return (
-        every()
-        .filter(viewer.build_scope_filter(VERB) | Q(group__in=list_groups_managed_by(viewer, today)))
+        list_stations()
+        .filter(viewer.build_scope_filter(LEND_PERMISSION) | Q(group__in=list_groups_managed_by(viewer, today)))
         .annotate(kept_by=Value(viewer.ref))
     )
 
 
-def kept(viewer: Viewer, uuid: UUID, now: datetime) -> Station:
+def get_managed_station_or_404(viewer: Viewer, uuid: UUID, now: datetime) -> Station:
     """Return the station with this UUID, or raise 404 unless the viewer keeps it."""
-    found = kept_by(viewer, to_local_date(now)).filter(uuid=uuid).first()
+    found = list_managed_stations(viewer, to_local_date(now)).filter(uuid=uuid).first()
     if found is None:
         raise Http404
     return found
 
 
-def keeps(viewer: Viewer, station: Station, now: datetime) -> bool:
-    """Return whether the viewer keeps a station; one loaded by `kept_by` for the viewer needs no query."""
-    if viewer.ref in (SYSTEM.ref, getattr(station, "kept_by", None)) or viewer.can(VERB, station.place_path):
+def is_station_keeper(viewer: Viewer, station: Station, now: datetime) -> bool:
+    """Return whether the viewer keeps a station; one loaded by `list_managed_stations` for the viewer needs no query."""
+    if viewer.ref in (SYSTEM.ref, getattr(station, "kept_by", None)) or viewer.can(LEND_PERMISSION, station.place_path):
         return True
     return list_groups_managed_by(viewer, to_local_date(now)).filter(pk=station.group_id).exists()
 
 
-def need_keeper(by: Viewer, station: Station, now: datetime) -> None:
+def require_station_keeper(by: Viewer, station: Station, now: datetime) -> None:
     """Raise 404 unless the actor is a keeper of the station."""
-    if not keeps(by, station, now):
+    if not is_station_keeper(by, station, now):
         raise Http404
 
 
-def possible(viewer: Viewer, today: date) -> QuerySet[Facility]:
+def list_eligible_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities at which a worker could open a lending station."""
     rows = Facility.objects.filter(
-        viewer.build_scope_filter(VERB), build_in_force_filter(today), need__in=(LIBRARY, "service", "activity")
+        viewer.build_scope_filter(LEND_PERMISSION),
+        build_in_force_filter(today),
+        need__in=(LIBRARY, "service", "activity"),
     )
     return rows.order_by("place_path", "name")
 
 
-def is_open(station: Station, now: datetime) -> bool | None:
+def is_station_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
     hours, local = hours_of(station.facility.hours), now.astimezone(ZONE)
     holiday = local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
     return hours.is_open_at(local, holiday=holiday) if hours else None
 
 
-def phone(station: Station) -> str:
+def get_station_phone(station: Station) -> str:
     """Return the number for readers to ring: the facility's, else the group's, else the duty telephone."""
     return (
         station.facility.phone
@@ -86,17 +88,19 @@ def phone(station: Station) -> str:
     )
 
 
-def rules(station: Station) -> QuerySet[Rule]:
+def list_station_rules(station: Station) -> QuerySet[Rule]:
     """Return every lending rule, past or future, that concerns a station, the latest first."""
     return Rule.objects.filter(Q(station=station) | Q(station=None)).order_by("-starts_on", "-pk")
 
 
-def terms(item: Item, station: Station, today: date) -> Terms:
+def get_lending_terms(item: Item, station: Station, today: date) -> LendingTerms:
     """Return the lending terms in force for an item at a station on a day."""
-    return holding(rules(station).filter(Q(item=item) | Q(item=None), kind=item.kind, starts_on__lte=today), item.kind)
+    return select_lending_terms(
+        list_station_rules(station).filter(Q(item=item) | Q(item=None), kind=item.kind, starts_on__lte=today), item.kind
+    )
 
 
-def terms_by_kind(station: Station, today: date) -> dict[Kind, Terms]:
+def get_terms_by_kind(station: Station, today: date) -> dict[ItemKind, LendingTerms]:
     """Return a station's lending terms for each kind of item, ignoring the rules of single items."""
-    rows = list(rules(station).filter(item=None, starts_on__lte=today))
-    return {kind: holding([rule for rule in rows if rule.kind == kind], kind) for kind in Kind}
+    rows = list(list_station_rules(station).filter(item=None, starts_on__lte=today))
+    return {kind: select_lending_terms([rule for rule in rows if rule.kind == kind], kind) for kind in ItemKind}

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from django.db.models import QuerySet
 
 from mulin.apps.sharing.models import Copy, Station, Stocktake
-from mulin.apps.sharing.queries.catalogue import on_shelves
+from mulin.apps.sharing.queries.catalogue import list_shelved_copies
 
 
 @dataclass(frozen=True)
-class Findings:
+class StocktakeFindings:
     """A stocktake's results so far: copies seen, the last one, misplaced ones and unknown barcodes."""
 
     seen: int
@@ -21,18 +21,18 @@ class Findings:
     unknown: list[str]
 
 
-def running(station: Station) -> Stocktake | None:
+def find_running_stocktake(station: Station) -> Stocktake | None:
     """Return a station's unfinished stocktake, or None."""
     return Stocktake.objects.filter(station=station, ended_at=None).first()
 
 
-def missing(stocktake: Stocktake) -> QuerySet[Copy]:
+def list_missing_copies(stocktake: Stocktake) -> QuerySet[Copy]:
     """Return the copies that a stocktake has not scanned; those shelved since it began count as seen."""
     scanned = stocktake.sightings.exclude(copy=None).values("copy")
-    return on_shelves(stocktake.station).filter(seen_at__lte=stocktake.begun_at).exclude(pk__in=scanned)
+    return list_shelved_copies(stocktake.station).filter(seen_at__lte=stocktake.begun_at).exclude(pk__in=scanned)
 
 
-def findings(stocktake: Stocktake) -> Findings:
+def compute_stocktake_findings(stocktake: Stocktake) -> StocktakeFindings:
     """Summarise the scans of a stocktake.
 
     A book is misshelved if those scanned before and after it share a main class and it has another.
@@ -49,7 +49,7 @@ def findings(stocktake: Stocktake) -> Findings:
     last = [copy for copy, _station, _letter in known[-1:]]
     rows = Copy.objects.select_related("item", "station__facility").in_bulk([*elsewhere, *odd, *last])
     unknown = [code for code, copy, _station, _call in walk if not copy]
-    return Findings(
+    return StocktakeFindings(
         len(known),
         rows[last[0]] if last else None,
         [rows[key] for key in elsewhere],

@@ -35,12 +35,12 @@ CLASSES = {
     "X": _("环境科学、安全科学"),
     "Z": _("综合性图书"),
 }
-_CALL = re.compile(r"(T[A-Z]|[A-Z])([-0-9][-0-9.()=:+\"<>]*)?(/[!-~]+)?")
+_CALL_NUMBER = re.compile(r"(T[A-Z]|[A-Z])([-0-9][-0-9.()=:+\"<>]*)?(/[!-~]+)?")
 LONGEST = 40
 
 
 @cache
-def _letters(_language: str) -> dict[str, str]:
+def _map_class_names_to_letters(_language: str) -> dict[str, str]:
     """Return a map from each accepted name of a main class to its letter, cached per language."""
     return {
         word.upper(): letter
@@ -49,30 +49,32 @@ def _letters(_language: str) -> dict[str, str]:
     }
 
 
-def call_number(text: str) -> str:
+def parse_call_number(text: str) -> str:
     """Normalise a typed call number; the name of a main class stands for its letter.
 
-    >>> call_number("ｉ247.5 ／ 12"), call_number("TP311 8"), call_number("医药"), call_number("I 文学")
+    >>> parse_call_number("ｉ247.5 ／ 12"), parse_call_number("TP311 8"), parse_call_number("医药"), parse_call_number("I 文学")
     ('I247.5/12', 'TP311/8', 'R', 'I')
     """
     written = normalize_input(text).upper()
     if not written:
         return ""
-    if not _CALL.fullmatch(written) and (letter := _letters(get_language()).get(written.removesuffix("类").strip())):
+    if not _CALL_NUMBER.fullmatch(written) and (
+        letter := _map_class_names_to_letters(get_language()).get(written.removesuffix("类").strip())
+    ):
         return letter
     written = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", written, count=1).replace(" ", "")
-    if len(written) > LONGEST or written[0] not in CLASSES or not _CALL.fullmatch(written):
+    if len(written) > LONGEST or written[0] not in CLASSES or not _CALL_NUMBER.fullmatch(written):
         said = gettext("看不出“%(text)s”是哪一类。请写中图法的字母或者索书号，像 I 或者 I247.5/12；也可以空着。")
         raise Refusal(said % {"text": text[:LONGEST]})
     return written
 
 
-def shelf_key(call: str) -> str:
+def compute_shelf_key(call: str) -> str:
     """Return a key that sorts call numbers in shelf order: class by character, then book number by value.
 
     It is all digits, so that every database sorts it alike.
 
-    >>> sorted(["I25", "I247.5/12", "I247.5/9", "I247.57", "I-49", "I"], key=shelf_key)
+    >>> sorted(["I25", "I247.5/12", "I247.5/9", "I247.57", "I-49", "I"], key=compute_shelf_key)
     ['I', 'I-49', 'I247.5/9', 'I247.5/12', 'I247.57', 'I25']
     """
     number, _slash, book = call.partition("/")

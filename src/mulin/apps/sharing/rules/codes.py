@@ -17,10 +17,10 @@ _FILLER = re.compile(r"[\s-]")
 _ISBN = re.compile(r"(?:ISBN(?:1[03]:)?:?)?(97[89]\d{10}|\d{9}[\dX])(?:\d{2}|\d{5})?(?:/.*)?", re.ASCII)
 
 
-def bare(text: str) -> str:
+def normalize_code(text: str) -> str:
     """Normalise a code to half-width upper case, without spaces or dashes.
 
-    >>> bare(" ｔｓ-００１２ ")
+    >>> normalize_code(" ｔｓ-００１２ ")
     'TS0012'
     """
     return _FILLER.sub("", normalize_input(text.replace("\x00", ""))).upper()
@@ -31,47 +31,47 @@ def is_barcode(code: str) -> bool:
     return _BARCODE.fullmatch(code) is not None
 
 
-def barcode(text: str) -> str:
+def parse_barcode(text: str) -> str:
     """Validate and normalise an existing label's barcode; return an empty string if none is given."""
-    code = bare(text)
+    code = normalize_code(text)
     require(not code or is_barcode(code), _("条码要有 3 到 40 位，只能是字母和数字。"))
     return code
 
 
-def _check_digit(digits: str) -> str:
+def _compute_check_digit(digits: str) -> str:
     """Compute the EAN-13 check digit, with weights 3 and 1 from the right."""
     return str(-sum(int(digit) * (1 if at % 2 else 3) for at, digit in enumerate(reversed(digits))) % 10)
 
 
-def label(station: int, serial: int) -> str:
+def format_label_barcode(station: int, serial: int) -> str:
     """Return a new label's barcode, in digits only because an input method swallows a scanner's letters.
 
-    >>> label(101, 1)
+    >>> format_label_barcode(101, 1)
     '1010000011'
     """
     digits = f"{station}{serial:06}"
-    return digits + _check_digit(digits)
+    return digits + _compute_check_digit(digits)
 
 
-def isbn(text: str) -> str:
+def parse_isbn(text: str) -> str:
     """Return the 13 digits of an ISBN, or an empty string if the text is none or its check digit is wrong.
 
     What old books print after a slash, and the price code that scanners add, are dropped.
 
-    >>> isbn("ISBN 7-02-000220-X/I·221"), isbn("978-7-02-000220-7"), isbn("9787020002208")
+    >>> parse_isbn("ISBN 7-02-000220-X/I·221"), parse_isbn("978-7-02-000220-7"), parse_isbn("9787020002208")
     ('9787020002207', '9787020002207', '')
     """
-    found = _ISBN.fullmatch(bare(text))
+    found = _ISBN.fullmatch(normalize_code(text))
     digits = found[1] if found else ""
     if len(digits) == 10:
         total = sum((10 - at) * (10 if sign == "X" else int(sign)) for at, sign in enumerate(digits))
-        return "" if total % 11 else f"978{digits[:9]}{_check_digit('978' + digits[:9])}"
-    return digits if digits and digits[-1] == _check_digit(digits[:-1]) else ""
+        return "" if total % 11 else f"978{digits[:9]}{_compute_check_digit('978' + digits[:9])}"
+    return digits if digits and digits[-1] == _compute_check_digit(digits[:-1]) else ""
 
 
-def need_isbn(text: str) -> str:
+def require_valid_isbn(text: str) -> str:
     """Return an optional field's ISBN or refuse it; book numbers from before 1987 (10019·1985) count as none."""
-    found, code = isbn(text), bare(text)
+    found, code = parse_isbn(text), normalize_code(text)
     if found or not code or re.fullmatch(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}", code):
         return found
     if re.fullmatch(r"\d\.\d+E\+?\d+", code):
@@ -79,10 +79,10 @@ def need_isbn(text: str) -> str:
     raise Refusal(_("书号“%(text)s”不对：位数或者最后一位对不上。请照书再看一遍，也可以空着。") % {"text": text[:40]})
 
 
-def title(text: str) -> str:
+def normalize_book_title(text: str) -> str:
     """Return a book's title without the title marks 《》 typed around it.
 
-    >>> title("《红楼梦》"), title("《茶经》译注")
+    >>> normalize_book_title("《红楼梦》"), normalize_book_title("《茶经》译注")
     ('红楼梦', '《茶经》译注')
     """
     kept = collapse_whitespace(text)
@@ -90,10 +90,10 @@ def title(text: str) -> str:
 
 
 @lru_cache(maxsize=512)  # a long list has few different years
-def year(text: str) -> int | None:
+def parse_publication_year(text: str) -> int | None:
     """Parse a book's year of publication, also from a month or date; return None if the text is empty.
 
-    >>> year("2019.3"), year("二〇〇五年六月"), year("201903"), year("[1998]"), year("")
+    >>> parse_publication_year("2019.3"), parse_publication_year("二〇〇五年六月"), parse_publication_year("201903"), parse_publication_year("[1998]"), parse_publication_year("")
     (2019, 2005, 2019, 1998, None)
     """
     written = convert_chinese_numerals(normalize_input(text))

@@ -8,18 +8,26 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.models import HOLDING, Kind, Loan, Rule
+from mulin.apps.sharing.models import HOLDING_STATES, ItemKind, Loan, Rule
 from mulin.core.notifications.deadlines import TimeAllowance
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
-WAITS, QUARTER, NOTICE = (timedelta(days=days) for days in (90, 91, 14))
-TO_FETCH, TO_CONFIRM = TimeAllowance(days=10), TimeAllowance(days=NOTICE.days, working_days=10)
+QUEUE_PERIOD, QUARTER, CONFIRMATION_NOTICE = (timedelta(days=days) for days in (90, 91, 14))
+COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE = (
+    TimeAllowance(days=10),
+    TimeAllowance(days=CONFIRMATION_NOTICE.days, working_days=10),
+)
 # at once, days, renewals, least age: what holds until somebody sets a rule
-USUAL = {Kind.BOOK: (5, 30, 2, 0), Kind.TOOL: (3, 7, 1, 14), Kind.VEHICLE: (1, 2, 0, 18), Kind.ROOM: (3, 3, 0, 18)}
+DEFAULT_TERMS = {
+    ItemKind.BOOK: (5, 30, 2, 0),
+    ItemKind.TOOL: (3, 7, 1, 14),
+    ItemKind.VEHICLE: (1, 2, 0, 18),
+    ItemKind.ROOM: (3, 3, 0, 18),
+}
 
 
 @dataclass(frozen=True)
-class Terms:
+class LendingTerms:
     """The limits of the lending rule in force; `why` says which rule that is and its source."""
 
     most: int
@@ -52,40 +60,42 @@ class Terms:
         return today + timedelta(days=self.days - 1)
 
 
-def holding(rules: Iterable[Rule], kind: str) -> Terms:
+def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     """Return the terms of the most specific rule in force, the latest among equals, or else the defaults."""
     rule = max(rules, key=lambda one: (bool(one.item_id), bool(one.station_id), one.starts_on, one.pk), default=None)
     if rule is None:
-        return Terms(*USUAL[Kind(kind)], why=_("还没有另定，照通常的规矩"))
+        return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], why=_("还没有另定，照通常的规矩"))
     whose = _("这一样东西的规矩") if rule.item_id else _("这个借用点的规矩") if rule.station_id else _("全街道的规矩")
     why = _("%(whose)s：%(source)s") % {"whose": whose, "source": rule.source}
-    return Terms(rule.most, rule.days, rule.renewals, rule.least_age, why)
+    return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, why)
 
 
-def span(loan: Loan) -> tuple[datetime, datetime]:
+def get_requested_span(loan: Loan) -> tuple[datetime, datetime]:
     """Return the start and end of the period for which a loan was requested."""
     return loan.starts_at or loan.asked_at, loan.ends_at or end_of_day(loan.due_on)
 
 
-def kept_span(loan: Loan) -> tuple[datetime, datetime]:
+def get_blocked_span(loan: Loan) -> tuple[datetime, datetime]:
     """Return the period in which a loan blocks its item, including adjacent days when the station is shut."""
-    first, last = span(loan)
+    first, last = get_requested_span(loan)
     if loan.fetch_on is None:
         return first, last
     return min(first, end_of_day(loan.fetch_on)), max(last, start_of_day(loan.due_on))
 
 
-def touches(loan: Loan, starts: datetime, ends: datetime, now: datetime) -> bool:
+def overlaps_period(loan: Loan, starts: datetime, ends: datetime, now: datetime) -> bool:
     """Return whether a loan blocks its item during a period; an overdue loan blocks it at least today."""
-    first, last = kept_span(loan)
+    first, last = get_blocked_span(loan)
     if loan.state == Loan.State.OUT and loan.due_on < to_local_date(now):
         last = end_of_day(to_local_date(now))
     return first < ends and starts < last
 
 
-def spare(stock: int, loans: Iterable[Loan], starts: datetime, ends: datetime, now: datetime) -> int:
+def count_spare_copies(stock: int, loans: Iterable[Loan], starts: datetime, ends: datetime, now: datetime) -> int:
     """Return how many copies of a thing are free at the busiest moment of a period."""
-    there = [loan for loan in loans if loan.state in HOLDING and touches(loan, starts, ends, now)]
-    moments = {max(starts, kept_span(loan)[0]) for loan in there}
+    there = [loan for loan in loans if loan.state in HOLDING_STATES and overlaps_period(loan, starts, ends, now)]
+    moments = {max(starts, get_blocked_span(loan)[0]) for loan in there}
     instant = timedelta(microseconds=1)
-    return stock - max((sum(touches(loan, at, at + instant, now) for loan in there) for at in moments), default=0)
+    return stock - max(
+        (sum(overlaps_period(loan, at, at + instant, now) for loan in there) for at in moments), default=0
+    )

@@ -14,16 +14,21 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.actions.fills import confirm_codes, log_plan, record_fill, remember_form
+from mulin.apps.sheets.actions.fills import (
+    confirm_proposed_codes,
+    log_form_handover,
+    mark_fill_done,
+    remember_form_setup,
+)
 from mulin.apps.sheets.models import Answer, Collection, Fill
-from mulin.apps.sheets.policies import COLLECT
+from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries import counting, files
-from mulin.apps.sheets.queries.fills import list_reported
-from mulin.apps.sheets.queries.items import Item, find_first_day
-from mulin.apps.sheets.queries.opening import OpenForm, read_file
-from mulin.apps.sheets.queries.plan import Line, Plan, Speller
-from mulin.apps.sheets.queries.planning import build_plan
-from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, TYPED, Mode, Setup
+from mulin.apps.sheets.queries.fills import list_people_in_fill
+from mulin.apps.sheets.queries.items import RowSubject, get_period_start
+from mulin.apps.sheets.queries.opening import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
+from mulin.apps.sheets.queries.planning import build_fill_plan
+from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, TYPED, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind, Place
@@ -33,21 +38,23 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 
-def _check_joinable(fill: Fill, opened: OpenForm, plan: Plan) -> None:
+def _require_mergeable_form(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     require(
         not fill.sealed and not opened.came_filled, _("这个文件里可能已经有居民信息或数字，不能下发。请上传空白表。")
     )
-    require(opened.setup.mode != Mode.ONE, _("一人一张的表不能合并，不能下发。"))
+    require(opened.setup.mode != RowMode.ONE, _("一人一张的表不能合并，不能下发。"))
     require(not plan.refusal, plan.refusal)
-    if opened.setup.mode == Mode.COUNTS:
-        counter = counting.Counter(opened)
+    if opened.setup.mode == RowMode.COUNTS:
+        counter = counting.ResidentCounter(opened)
         numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
-        areas = [{area.key for area in counting.list_areas(counter.parse_slot_measure(slot))} for slot in numbered]
+        areas = [
+            {area.key for area in counting.list_area_conditions(counter.parse_slot_measure(slot))} for slot in numbered
+        ]
         said = _("各社区的网格不一样，印好网格名称的表不能合并。请把网格名称留空，由各社区填。")
         require(all("community" in keys for keys in areas), said)
 
 
-def send_form(
+def send_form_to_communities(
     *,
     fill: Fill,
     opened: OpenForm,
@@ -60,21 +67,23 @@ def send_form(
 ) -> Collection:
     """Give each community the task of filling in a blank form by a deadline."""
     gate.require_permission(by, "change", fill)
-    if fill.place.kind != Kind.STREET or not by.can(COLLECT, fill.place_path):
+    if fill.place.kind != Kind.STREET or not by.can(COLLECT_PERMISSION, fill.place_path):
         raise Http404
     require(communities, _("请至少选一个社区。"))
     require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
-    plan = build_plan(opened)
-    _check_joinable(fill, opened, plan)
-    opened = replace(opened, setup=confirm_codes(opened.setup, plan))
+    plan = build_fill_plan(opened)
+    _require_mergeable_form(fill, opened, plan)
+    opened = replace(opened, setup=confirm_proposed_codes(opened.setup, plan))
     # What the office typed holds for all communities.
     typed = {name: one for name, one in opened.setup.slots.items() if one.source == TYPED}
-    setup = replace(opened.setup, slots={**opened.setup.share().slots, **typed}, first_day=str(find_first_day(opened)))
+    setup = replace(
+        opened.setup, slots={**opened.setup.share().slots, **typed}, first_day=str(get_period_start(opened))
+    )
     with transaction.atomic():
         if done := idempotency.claim_form_token(key, now=now):
             return Collection.objects.get(uuid=done)
         collection = Collection.objects.create(
-            form=remember_form(fill=fill, opened=opened, by=by, now=now),
+            form=remember_form_setup(fill=fill, opened=opened, by=by, now=now),
             place_path=fill.place_path,
             title=fill.title,
             note=note,
@@ -91,7 +100,7 @@ def send_form(
     return collection
 
 
-def start_answer(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
+def start_collection_answer(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
     """Start a community's fill of a collected form, reusing the setup of its previous submission if any."""
     gate.require_permission(by, "answer", answer)
     collection = answer.collection
@@ -113,11 +122,11 @@ def start_answer(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
     )
 
 
-def _dump_figures(plan: Plan) -> str:
+def _serialize_count_cells(plan: FillPlan) -> str:
     """Return a count table's cells as JSON texts and integers, omitting those about other communities."""
     lines = [
         {
-            key: value if value is None or isinstance(value, int) else _store_typed(value)
+            key: value if value is None or isinstance(value, int) else _convert_cell_for_json(value)
             for key, value in line.cells.items()
             if not (key in line.figures and line.figures[key].elsewhere)
         }
@@ -126,19 +135,19 @@ def _dump_figures(plan: Plan) -> str:
     return json.dumps([[line.row, cells] for line, cells in zip(plan.lines, lines, strict=True)], ensure_ascii=False)
 
 
-def _store_typed(value: object) -> int | str:
+def _convert_cell_for_json(value: object) -> int | str:
     return int(value) if isinstance(value, Decimal) and value == int(value) else str(value)
 
 
-def submit_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
+def submit_collection_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
     """Submit a community's fill to the office, which freezes its list of people or its counts."""
     gate.require_permission(by, "change", fill)
-    plan = build_plan(opened)
+    plan = build_fill_plan(opened)
     require(not plan.refusal, plan.refusal)
     # The result is discarded: writing the file only checks, before submission, that it can be written.
-    files.write_plan(opened, plan)
+    files.write_filled_file(opened, plan)
     top = find_subdistrict()
-    setup = replace(confirm_codes(opened.setup, plan), recipient=top.name if top else "", purpose=fill.title)
+    setup = replace(confirm_proposed_codes(opened.setup, plan), recipient=top.name if top else "", purpose=fill.title)
     with transaction.atomic():
         rows = Answer.objects.select_for_update().filter(collection=fill.collection_id, place=fill.place)
         answer = rows.first()
@@ -146,15 +155,15 @@ def submit_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) ->
             raise Refusal(_("街道已经结束收表。"))
         if answer.fill_id == fill.pk:
             return
-        log_plan(opened, plan, setup.recipient, setup.purpose)
-        record_fill(fill, replace(opened, setup=setup, now=now), plan)
-        fill.file, fill.figures = b"", _dump_figures(plan) if setup.mode == Mode.COUNTS else ""
+        log_form_handover(opened, plan, setup.recipient, setup.purpose)
+        mark_fill_done(fill, replace(opened, setup=setup, now=now), plan)
+        fill.file, fill.figures = b"", _serialize_count_cells(plan) if setup.mode == RowMode.COUNTS else ""
         fill.save(update_fields=["file", "figures"])
         answer.fill, answer.returned_for = fill, ""
         answer.save(update_fields=["fill", "returned_for"])
 
 
-def return_answer(*, answer: Answer, reason: str, by: Viewer) -> None:
+def return_collection_answer(*, answer: Answer, reason: str, by: Viewer) -> None:
     """Send a submitted answer back, which makes it the community's task again."""
     gate.require_permission(by, "steer", answer.collection)
     require(answer.collection.closed_at is None, _("街道已经结束收表。"))
@@ -162,7 +171,7 @@ def return_answer(*, answer: Answer, reason: str, by: Viewer) -> None:
     Answer.objects.filter(pk=answer.pk).update(fill=None, returned_for=reason)
 
 
-def move_deadline(*, collection: Collection, due_on: date, by: Viewer, now: datetime) -> None:
+def set_collection_deadline(*, collection: Collection, due_on: date, by: Viewer, now: datetime) -> None:
     """Change a form collection's deadline, reopening the collection if it was closed."""
     gate.require_permission(by, "steer", collection)
     require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
@@ -175,12 +184,12 @@ def close_collection(*, collection: Collection, by: Viewer, now: datetime) -> No
     Collection.objects.filter(pk=collection.pk, closed_at=None).update(closed_at=now)
 
 
-def _add_figures(joined: Plan, figures: str) -> None:
+def _merge_community_counts(joined: FillPlan, figures: str) -> None:
     """Merge in a community's cells. A cell that several report is their sum, or unknown if one is unknown."""
     by_row = {line.row: line for line in joined.lines if line.row}
     for row, cells in json.loads(figures):
         if row not in by_row:
-            joined.lines.append(Line(Item("", ""), cells, row))
+            joined.lines.append(PlannedRow(RowSubject("", ""), cells, row))
             by_row |= {row: joined.lines[-1]} if row else {}  # a table in two halves reports a row twice
             continue
         held = by_row[row].cells
@@ -190,10 +199,10 @@ def _add_figures(joined: Plan, figures: str) -> None:
             held[key] = before + value if summed else value if key not in held or before == value else None
 
 
-def _add_lines(joined: Plan, opened: OpenForm, fill: Fill, households: int) -> int:
+def _append_community_rows(joined: FillPlan, opened: OpenForm, fill: Fill, households: int) -> int:
     """Append a community's rows with current roll values; return the last household number used."""
-    theirs = replace(opened, setup=Setup.load(fill.setup), place=fill.place)
-    plan = build_plan(theirs, log=True, reported=list_reported(fill, opened.viewer))
+    theirs = replace(opened, setup=FormSetup.load(fill.setup), place=fill.place)
+    plan = build_fill_plan(theirs, log=True, reported=list_people_in_fill(fill, opened.viewer))
     require(not plan.refusal, plan.refusal)
     numbered = [key for key, one in theirs.setup.slots.items() if one.source == HOUSEHOLD_SERIAL]
     last = households
@@ -205,7 +214,7 @@ def _add_lines(joined: Plan, opened: OpenForm, fill: Fill, households: int) -> i
     return last
 
 
-def join_answers(
+def merge_collection_answers(
     *, collection: Collection, recipient: str, purpose: str, by: Viewer, now: datetime
 ) -> tuple[files.Download, list[UUID]]:
     """Merge all submitted answers into one file and log the handover; return it with the people it names."""
@@ -213,16 +222,16 @@ def join_answers(
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
     require(fills, _("还没有社区报送。"))
-    data, setup = bytes(collection.blank), Setup.load(collection.setup)
+    data, setup = bytes(collection.blank), FormSetup.load(collection.setup)
     top = Place.objects.get(path=collection.place_path)
-    opened = OpenForm(data, read_file(data, setup, by), setup, top, collection.day, by, now)
-    joined, households = Plan(), 0
-    joined.blanks = Speller(opened, joined).get_blank_values()
+    opened = OpenForm(data, parse_form_file(data, setup, by), setup, top, collection.day, by, now)
+    joined, households = FillPlan(), 0
+    joined.blanks = CellFormatter(opened, joined).get_blank_values()
     for fill in fills:
-        if setup.mode == Mode.COUNTS:
-            _add_figures(joined, fill.figures)
+        if setup.mode == RowMode.COUNTS:
+            _merge_community_counts(joined, fill.figures)
         else:
-            households = _add_lines(joined, opened, fill, households)
-    download = files.pack(opened, files.write_plan(opened, joined), collection.file_name)
-    log_plan(opened, joined, recipient, purpose)
+            households = _append_community_rows(joined, opened, fill, households)
+    download = files.build_file_download(opened, files.write_filled_file(opened, joined), collection.file_name)
+    log_form_handover(opened, joined, recipient, purpose)
     return download, joined.people

@@ -18,11 +18,17 @@ from mulin.apps.sheets import sealing
 from mulin.apps.sheets.models import Fill, Listed, RememberedForm
 from mulin.apps.sheets.queries import files, proposing
 from mulin.apps.sheets.queries.fills import LISTS
-from mulin.apps.sheets.queries.items import list_withheld
-from mulin.apps.sheets.queries.opening import VERB, OpenForm, may_hold_people, read_file
-from mulin.apps.sheets.queries.plan import Plan
-from mulin.apps.sheets.queries.planning import build_plan
-from mulin.apps.sheets.rules.setup import Mode, Setup, digest_headings, list_slots, strip_dates
+from mulin.apps.sheets.queries.items import list_withheld_slots
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.planning import build_fill_plan
+from mulin.apps.sheets.rules.setup import (
+    FormSetup,
+    RowMode,
+    hash_form_headings,
+    list_form_slots,
+    strip_dates_from_title,
+)
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.handovers import log_data_handover
@@ -46,26 +52,28 @@ class Upload:
     head_row: int | None = None  # where the worker says that the headings stand
 
 
-def _open_upload(upload: Upload, place: Place, viewer: Viewer, now: datetime) -> OpenForm:
+def _parse_uploaded_form(upload: Upload, place: Place, viewer: Viewer, now: datetime) -> OpenForm:
     """Parse an upload; if it matches no remembered form, retry with remembered sheets and header rows."""
-    setup = Setup(head_rows=(upload.head_row, upload.head_row) if upload.head_row else None)
-    first = OpenForm(upload.data, read_file(upload.data, setup, viewer), setup, place, to_local_date(now), viewer, now)
-    if first.layout is None or upload.head_row or proposing.find_remembered(first, ""):
+    setup = FormSetup(head_rows=(upload.head_row, upload.head_row) if upload.head_row else None)
+    first = OpenForm(
+        upload.data, parse_form_file(upload.data, setup, viewer), setup, place, to_local_date(now), viewer, now
+    )
+    if first.layout is None or upload.head_row or proposing.find_remembered_form(first, ""):
         return first
-    stored = map(Setup.load, RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True))
+    stored = map(FormSetup.load, RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True))
     for sheet, rows in dict.fromkeys((one.sheet, tuple(one.head_rows or ())) for one in stored):
         if (sheet or rows) and sheet in {"", *first.layout.sheets}:
             with catch_refusal():
-                setup = Setup(sheet=sheet, head_rows=rows or None)
-                other = replace(first, form=read_file(upload.data, setup, viewer), setup=setup)
-                if proposing.find_remembered(other, ""):
+                setup = FormSetup(sheet=sheet, head_rows=rows or None)
+                other = replace(first, form=parse_form_file(upload.data, setup, viewer), setup=setup)
+                if proposing.find_remembered_form(other, ""):
                     return other
     return first
 
 
-def _recall_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
+def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
     """Apply a remembered setup. Under another title, only the columns carry over, not the query or recipient."""
-    setup = Setup.load(last.setup if last else form.setup)
+    setup = FormSetup.load(last.setup if last else form.setup)
     # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
     came_filled = opened.layout is not None and opened.layout.kind == "rows"
     if setup.sheet and setup.sheet != opened.form.sheet:  # another sheet with the same headings lists other people
@@ -76,34 +84,34 @@ def _recall_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill
         setup = replace(setup, checked=setup.checked and not examples, example_rows=None)
     if opened.layout and "example" in opened.layout.doubts:
         setup = replace(setup, checked=False)
-    if form.title_key != strip_dates(title):
+    if form.title_key != strip_dates_from_title(title):
         slots = setup.share().slots
         setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
     titles = proposing.list_titles(opened, title)
-    query = setup.query if setup.query is not None else proposing.propose_query(opened, *titles)
-    setup = replace(setup, query=query, wall=setup.wall or proposing.is_for_the_wall(opened, title))
-    return replace(opened, setup=setup, form=read_file(opened.data, setup, opened.viewer))
+    query = setup.query if setup.query is not None else proposing.propose_resident_query(opened, *titles)
+    setup = replace(setup, query=query, wall=setup.wall or proposing.is_for_public_posting(opened, title))
+    return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
 
 
-def start_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, person: UUID | None = None) -> Fill:
+def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, person: UUID | None = None) -> Fill:
     """Create a fill from an uploaded form with a proposed setup. `person` is the subject of a one-person form."""
-    if not by.can(VERB, place.path):
+    if not by.can(FILL_PERMISSION, place.path):
         raise Http404
     opened, name = (
-        _open_upload(upload, place, by, now),
+        _parse_uploaded_form(upload, place, by, now),
         mask_identity_numbers_in_text(collapse_whitespace(upload.name))[-120:],
     )
     stem = re.sub(r"^\d{1,3}[-_.、 ]", "", PurePosixPath(name).stem)
     title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or stem or name)[:120]
-    known = proposing.find_remembered(opened, title)
-    form = known if known and known.title_key == strip_dates(title) else None
-    last = proposing.list_done_fills(form, place).first()
+    known = proposing.find_remembered_form(opened, title)
+    form = known if known and known.title_key == strip_dates_from_title(title) else None
+    last = proposing.list_completed_fills(form, place).first()
     if known:
-        opened = _recall_setup(opened, known, title, last)
+        opened = _apply_remembered_setup(opened, known, title, last)
         setup = opened.setup
     else:
-        setup = proposing.propose_setup(opened, title)
-    sealed = may_hold_people(upload.data, opened.form)
+        setup = proposing.propose_form_setup(opened, title)
+    sealed = may_contain_personal_data(upload.data, opened.form)
     require(upload.secret or not sealed, _("这个文件里可能有居民信息，请重新上传。"))
     return Fill.objects.create(
         form=form,
@@ -111,20 +119,20 @@ def start_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, perso
         place_path=place.path,
         title=title,
         file_name=name,
-        file=sealing.seal(upload.data, upload.secret) if sealed else upload.data,
+        file=sealing.encrypt_upload(upload.data, upload.secret) if sealed else upload.data,
         sealed=sealed,
         setup=setup.dump(),
         answers=json.dumps({"person": str(person)}) if person else "",
-        day=proposing.propose_day_after(opened.form.day, last, now),
+        day=proposing.propose_date_after_fill(opened.form.day, last, now),
         made_by=by.ref,
         made_at=now,
     )
 
 
-def change_fill(
+def update_form_fill(
     *,
     fill: Fill,
-    setup: Setup,
+    setup: FormSetup,
     by: Viewer,
     day: date | None = None,
     place: Place | None = None,
@@ -133,7 +141,7 @@ def change_fill(
     """Store a fill's setup and, optionally, its reference date, place or answers about rows."""
     gate.require_permission(by, "change", fill)
     if place is not None:
-        if not by.can(VERB, place.path):
+        if not by.can(FILL_PERMISSION, place.path):
             raise Http404
         fill.place, fill.place_path = place, place.path
     fill.setup, fill.day = setup.dump(), day or fill.day
@@ -141,7 +149,7 @@ def change_fill(
     fill.save(update_fields=["setup", "day", "place", "place_path", "answers"])
 
 
-def _find_blank(fill: Fill, opened: OpenForm) -> bytes:
+def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
     """Return the form's file without any personal data, or empty bytes if that cannot be ensured."""
     data, form = opened.data, opened.form
     if fill.sealed and opened.setup.kind == "counts":  # what names its rows may be people after all
@@ -149,27 +157,27 @@ def _find_blank(fill: Fill, opened: OpenForm) -> bytes:
     if opened.layout and opened.came_filled and (opened.setup.replace_rows or opened.layout.kind == "counts"):
         if not (data := empty_form(data, opened.layout) or b""):
             return b""
-        form = read_file(data, replace(opened.setup, kind=""), opened.viewer)
-    return b"" if may_hold_people(data, form) else data
+        form = parse_form_file(data, replace(opened.setup, kind=""), opened.viewer)
+    return b"" if may_contain_personal_data(data, form) else data
 
 
-def remember_form(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> RememberedForm:
+def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> RememberedForm:
     """Save a form's setup for reuse across the sub-district, with its file if that is blank."""
     gate.require_permission(by, "change", fill)
-    kept = {"title": fill.title, "setup": opened.setup.share().dump(), "one_person": opened.setup.mode == Mode.ONE}
-    blank = _find_blank(fill, opened)
+    kept = {"title": fill.title, "setup": opened.setup.share().dump(), "one_person": opened.setup.mode == RowMode.ONE}
+    blank = _extract_blank_form(fill, opened)
     # An uploaded file may be named after a resident.
     file = {"blank": blank, "file_name": fill.title[:110] + PurePosixPath(fill.file_name).suffix[:8]} if blank else {}
     fill.form, _new = RememberedForm.objects.update_or_create(
-        headings_key=digest_headings(list_slots(opened.form)),
-        title_key=strip_dates(fill.title),
+        headings_key=hash_form_headings(list_form_slots(opened.form)),
+        title_key=strip_dates_from_title(fill.title),
         defaults={**kept, **file, "saved_by": by.ref, "saved_at": now},
     )
     fill.save(update_fields=["form"])
     return fill.form
 
 
-def confirm_codes(setup: Setup, plan: Plan) -> Setup:
+def confirm_proposed_codes(setup: FormSetup, plan: FillPlan) -> FormSetup:
     """Return the setup marked as checked, with the value codes that the worker was shown in the preview."""
     slots = dict(setup.slots)
     for (key, word), spelt in plan.new_codes.items():
@@ -178,10 +186,10 @@ def confirm_codes(setup: Setup, plan: Plan) -> Setup:
     return replace(setup, slots=slots, checked=True)
 
 
-def log_plan(opened: OpenForm, plan: Plan, recipient: str, purpose: str) -> None:
+def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose: str) -> None:
     """Log the handover for each person in a filled form, naming the columns that hold data."""
     used = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
-    used -= list_withheld(opened)
+    used -= list_withheld_slots(opened)
     columns = [slot.label for slot in opened.slots if slot.key in used]
     people = [
         one for some in split_into_batches(plan.people) for one in Person.objects.filter(uuid__in=some).only("pk")
@@ -192,7 +200,7 @@ def log_plan(opened: OpenForm, plan: Plan, recipient: str, purpose: str) -> None
         )
 
 
-def record_fill(fill: Fill, opened: OpenForm, plan: Plan) -> None:
+def mark_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     """Mark a fill as done and record who was on its list."""
     fill.setup, fill.done_at, fill.rows = opened.setup.dump(), opened.now, len(plan.lines)
     fill.save(update_fields=["setup", "done_at", "rows"])
@@ -201,27 +209,27 @@ def record_fill(fill: Fill, opened: OpenForm, plan: Plan) -> None:
     Listed.objects.bulk_create(Listed(fill=fill, person=one) for one in listed)
 
 
-def hand_over(
+def hand_over_filled_form(
     *, fill: Fill, opened: OpenForm, recipient: str, purpose: str, by: Viewer, now: datetime
-) -> tuple[files.Download, Plan]:
+) -> tuple[files.Download, FillPlan]:
     """Fill in the file, log the handover and remember the form. The file is returned and never stored."""
     gate.require_permission(by, "change", fill)
-    plan = build_plan(opened, log=True)
+    plan = build_fill_plan(opened, log=True)
     require(not plan.refusal, plan.refusal)
-    name = f"{PurePosixPath(fill.file_name).stem}-{plan.who}.x" if opened.setup.mode == Mode.ONE else fill.file_name
-    download = files.pack(opened, files.write_plan(opened, plan), name.replace("/", " "))
-    setup = replace(confirm_codes(opened.setup, plan), recipient=recipient, purpose=purpose)
+    name = f"{PurePosixPath(fill.file_name).stem}-{plan.who}.x" if opened.setup.mode == RowMode.ONE else fill.file_name
+    download = files.build_file_download(opened, files.write_filled_file(opened, plan), name.replace("/", " "))
+    setup = replace(confirm_proposed_codes(opened.setup, plan), recipient=recipient, purpose=purpose)
     opened = replace(opened, setup=setup)
     with transaction.atomic():
         Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()  # two presses write one list
-        log_plan(opened, plan, recipient, purpose)
-        record_fill(fill, opened, plan)
+        log_form_handover(opened, plan, recipient, purpose)
+        mark_fill_done(fill, opened, plan)
         if fill.collection_id is None:  # the office's setup is not for a community to replace
-            remember_form(fill=fill, opened=opened, by=by, now=now)
+            remember_form_setup(fill=fill, opened=opened, by=by, now=now)
     return download, plan
 
 
-def forget_form(*, form: RememberedForm, by: Viewer) -> None:
+def delete_remembered_form(*, form: RememberedForm, by: Viewer) -> None:
     """Delete a remembered form with its blank file."""
     gate.require_permission(by, "forget", form)
     form.delete()

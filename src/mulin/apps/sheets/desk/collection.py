@@ -14,13 +14,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.actions import collections
-from mulin.apps.sheets.desk.fill import send_file
-from mulin.apps.sheets.desk.lists import list_views
-from mulin.apps.sheets.forms.fills import DeadlineForm, HandOverForm, ReturnForm
+from mulin.apps.sheets.desk.fill import serve_filled_file
+from mulin.apps.sheets.desk.lists import list_form_tabs
+from mulin.apps.sheets.forms.fills import DeadlineForm, HandOverForm, ReturnAnswerForm
 from mulin.apps.sheets.models import Answer, Collection
-from mulin.apps.sheets.policies import COLLECT
-from mulin.apps.sheets.queries.opening import VERB
-from mulin.apps.sheets.rules.setup import Mode, Setup
+from mulin.apps.sheets.policies import COLLECT_PERMISSION
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
@@ -40,12 +40,12 @@ from mulin.core.workbench import (
 )
 
 
-def _build_due(collection: Collection, *, done: bool = False) -> Cell:
+def _build_deadline_cell(collection: Collection, *, done: bool = False) -> Cell:
     over = done or collection.closed_at is not None
     return Cell(collection.due_on) if over else build_due_cell(collection.due_on, to_local_date(timezone.now()))
 
 
-def _describe_state(answer: Answer) -> Cell:
+def _build_answer_state_cell(answer: Answer) -> Cell:
     if answer.fill_id:
         return Cell(_("已报送"), style="tag")
     if answer.collection.closed_at:
@@ -53,40 +53,44 @@ def _describe_state(answer: Answer) -> Cell:
     return Cell(_("已退回") if answer.returned_for else _("待报送"), style="tag tag--gold")
 
 
-def _list_for_office(viewer: Viewer) -> tuple[Any, list[Column]]:
+def _build_office_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     counts = {"asked": Count("answers"), "answered": Count("answers", filter=Q(answers__fill__isnull=False))}
     rows = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
     return gate.filter_visible(rows, viewer, "list"), [
         Column(gettext_lazy("表格"), lambda one: Cell(one.title, href=reverse("sheets:collection", args=[one.uuid]))),
         Column(gettext_lazy("已报送"), lambda one: f"{one.answered} / {one.asked}", numeric=True),
-        Column(gettext_lazy("截止日期"), lambda one: _build_due(one, done=one.answered == one.asked), sort="due_on"),
+        Column(
+            gettext_lazy("截止日期"),
+            lambda one: _build_deadline_cell(one, done=one.answered == one.asked),
+            sort="due_on",
+        ),
         Column(gettext_lazy("状态"), lambda one: _("已结束") if one.closed_at else _("收表中")),
     ]
 
 
-def _list_for_community(viewer: Viewer) -> tuple[Any, list[Column]]:
+def _build_community_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     rows = Answer.objects.select_related("collection", "place").defer("collection__blank")
     return gate.filter_visible(rows.order_by("-collection__sent_at", "pk"), viewer, "list"), [
         Column(
             gettext_lazy("表格"), lambda one: Cell(one.collection.title, href=reverse("sheets:answer", args=[one.uuid]))
         ),
         Column(gettext_lazy("社区"), "place__title"),
-        Column(gettext_lazy("截止日期"), lambda one: _build_due(one.collection, done=bool(one.fill_id))),
-        Column(gettext_lazy("状态"), _describe_state),
+        Column(gettext_lazy("截止日期"), lambda one: _build_deadline_cell(one.collection, done=bool(one.fill_id))),
+        Column(gettext_lazy("状态"), _build_answer_state_cell),
     ]
 
 
-@declare_page_access(verb=VERB)
-def list_collections(request: Request) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION)
+def list_form_collections(request: Request) -> HttpResponse:
     """List the form collections that the office runs, or those a community must answer."""
     viewer = request.viewer
-    collects = viewer.can_somewhere(COLLECT)
-    rows, columns = (_list_for_office if collects else _list_for_community)(viewer)
+    collects = viewer.can_somewhere(COLLECT_PERMISSION)
+    rows, columns = (_build_office_table if collects else _build_community_table)(viewer)
     listing = Listing(
         title=gettext_lazy("填表"),
         rows=rows,
         columns=columns,
-        views=list_views(viewer),
+        views=list_form_tabs(viewer),
         links=[Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")],
         export=None,
         empty=_("还没有下发过表。上传空白表，核对后选“下发给社区”。") if collects else _("街道还没有下发过表。"),
@@ -94,36 +98,40 @@ def list_collections(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _list_answers(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
+def _build_answer_rows(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
     rows = collection.answers.select_related("place", "fill").defer("fill__file").order_by("place__kind", "place_path")
     answers = list(gate.filter_visible(rows, viewer, "list"))
     called = get_public_actor_names(one.fill.made_by for one in answers if one.fill)
     return [
-        {"answer": one, "state": _describe_state(one), "by": called.get(one.fill.made_by, "") if one.fill else ""}
+        {
+            "answer": one,
+            "state": _build_answer_state_cell(one),
+            "by": called.get(one.fill.made_by, "") if one.fill else "",
+        }
         for one in answers
     ]
 
 
-@declare_page_access(verb=COLLECT, post=True)
-def show_collection(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=COLLECT_PERMISSION, post=True)
+def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     """Show which communities have answered a form collection, and serve the merged file."""
     viewer, now = request.viewer, timezone.now()
     collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
-    answers, setup = _list_answers(collection, viewer), Setup.load(collection.setup)
+    answers, setup = _build_answer_rows(collection, viewer), FormSetup.load(collection.setup)
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
     is_open, of_this = collection.closed_at is None, {"collection": collection, "by": viewer}
 
     def join(form: HandOverForm) -> HttpResponse:
         given = {name: form.cleaned_data.get(name, "") for name in ("recipient", "purpose")}
-        return send_file(*collections.join_answers(**of_this, **given, now=now))  # type: ignore[arg-type]
+        return serve_filled_file(*collections.merge_collection_answers(**of_this, **given, now=now))  # type: ignore[arg-type]
 
-    def send_back(form: ReturnForm) -> None:
+    def send_back(form: ReturnAnswerForm) -> None:
         answer = gate.get_visible_or_404(
             collection.answers.all(), viewer, "read", uuid=parse_uuid(request.GET.get("row", ""))
         )
-        collections.return_answer(answer=answer, reason=form.cleaned_data["reason"], by=viewer)
+        collections.return_collection_answer(answer=answer, reason=form.cleaned_data["reason"], by=viewer)
 
-    names_people = setup.mode != Mode.COUNTS
+    names_people = setup.mode != RowMode.COUNTS
     initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
     lacking = _("还没有报送，不在汇总表里：%(names)s。") % {"names": _("、").join(waiting)} if waiting else ""
     actions = {
@@ -138,7 +146,9 @@ def show_collection(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "deadline": Action(
             _("修改截止日期") if is_open else _("重新收表"),
-            lambda form: collections.move_deadline(collection=collection, by=viewer, now=now, **form.cleaned_data),
+            lambda form: collections.set_collection_deadline(
+                collection=collection, by=viewer, now=now, **form.cleaned_data
+            ),
             partial(DeadlineForm, initial={"due_on": collection.due_on}),
             icon="calendar-days",
         ),
@@ -149,9 +159,11 @@ def show_collection(request: Request, uuid: UUID) -> HttpResponse:
             note=_("各社区的待办随之结束，不能再报送。汇总表仍然可以下载。"),
             icon="check",
         ),
-        "return": Action(_("退回修改"), send_back, ReturnForm, offered=is_open, in_menu=False, success=_("已退回。")),
+        "return": Action(
+            _("退回修改"), send_back, ReturnAnswerForm, offered=is_open, in_menu=False, success=_("已退回。")
+        ),
     }
-    context = {"collection": collection, "answers": answers, "due": _build_due(collection, done=not waiting)}
+    context = {"collection": collection, "answers": answers, "due": _build_deadline_cell(collection, done=not waiting)}
     record = Record(
         title=collection.title,
         url=request.path,
@@ -163,8 +175,8 @@ def show_collection(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step="join")
 
 
-@declare_page_access(verb=VERB, post=True)
-def show_answer(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def show_collection_task(request: Request, uuid: UUID) -> HttpResponse:
     """Show a community the form it must submit, with the action that starts filling it in."""
     viewer = request.viewer
     answer = gate.get_visible_or_404(
@@ -173,17 +185,17 @@ def show_answer(request: Request, uuid: UUID) -> HttpResponse:
     collection = answer.collection
 
     def start(_form: object) -> str:
-        fill = collections.start_answer(answer=answer, by=viewer, now=timezone.now())
+        fill = collections.start_collection_answer(answer=answer, by=viewer, now=timezone.now())
         return reverse("sheets:fill", args=[fill.uuid])
 
-    context = {"answer": answer, "collection": collection, "state": _describe_state(answer)}
+    context = {"answer": answer, "collection": collection, "state": _build_answer_state_cell(answer)}
     record = Record(
         title=collection.title,
         url=request.path,
         parent=Link(_("街道下发"), reverse("sheets:collections")),
         template="sheets/answer.html",
         facts="sheets/collection_facts.html",
-        context=lambda: {**context, "due": _build_due(collection, done=bool(answer.fill_id))},
+        context=lambda: {**context, "due": _build_deadline_cell(collection, done=bool(answer.fill_id))},
     )
     action = Action(_("开始填报"), start, offered=collection.closed_at is None, success="", in_menu=False)
     return serve_record(request, record, {"start": action})

@@ -15,18 +15,18 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets import sealing
 from mulin.apps.sheets.actions import collections, fills
-from mulin.apps.sheets.desk.preview import SHOWN_NAMES, Preview, list_doubts
-from mulin.apps.sheets.forms.fills import HandOverForm, PersonForm, SendForm, WhoForm
+from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview, describe_layout_doubts
+from mulin.apps.sheets.forms.fills import HandOverForm, PersonForm, ResidentSelectionForm, SendToCommunitiesForm
 from mulin.apps.sheets.forms.setup import MODES, CodesForm, ColumnsForm, LayoutForm, RowsForm
 from mulin.apps.sheets.models import Answer, Fill
-from mulin.apps.sheets.policies import COLLECT
+from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.files import Download
-from mulin.apps.sheets.queries.fills import compare_with_last, open_fill
-from mulin.apps.sheets.queries.opening import VERB, OpenForm, read_file
-from mulin.apps.sheets.queries.plan import Plan
-from mulin.apps.sheets.queries.planning import build_plan
-from mulin.apps.sheets.queries.proposing import propose_setup
-from mulin.apps.sheets.rules.setup import BY_ROW, Mode, Setup
+from mulin.apps.sheets.queries.fills import compare_with_previous_list, open_stored_fill
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION, OpenForm, parse_form_file
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.planning import build_fill_plan
+from mulin.apps.sheets.queries.proposing import propose_form_setup
+from mulin.apps.sheets.rules.setup import BY_ROW, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.access.person_lookup import resolve_person_field
@@ -37,7 +37,7 @@ from mulin.core.places.queries import find_community_of_path
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
 
 
-def send_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
+def serve_filled_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
     """Return a filled file as a download, declaring the people it names for the access log."""
     discloses = Disclosure(people, field, gettext_noop("填写上级的表格")) if people else NOBODY
     return mark_as_download(HttpResponse(download.data, download.content_type), download.name, discloses=discloses)
@@ -49,24 +49,24 @@ class FillPage:
     def __init__(self, request: Request, fill: Fill, opened: OpenForm) -> None:
         self.request, self.fill, self.opened = request, fill, opened
         self.setup, self.viewer = opened.setup, request.viewer
-        self.change = partial(fills.change_fill, fill=fill, by=request.viewer)
+        self.change = partial(fills.update_form_fill, fill=fill, by=request.viewer)
 
     @cached_property
-    def plan(self) -> Plan:
+    def plan(self) -> FillPlan:
         """Return the cell values that the form would be filled with now."""
-        return build_plan(self.opened)
+        return build_fill_plan(self.opened)
 
     @property
     def names_people(self) -> bool:
         """Return whether the filled file names people, which makes its download a logged handover."""
-        return self.setup.mode != Mode.COUNTS
+        return self.setup.mode != RowMode.COUNTS
 
     @property
     def asks(self) -> bool:
         """Return whether any guessed code or layout still needs a worker's confirmation."""
         return bool(self.plan.new_codes or self.opened.doubts)
 
-    def save_selection(self, form: WhoForm) -> None:
+    def save_selection(self, form: ResidentSelectionForm) -> None:
         """Store the selection of residents, the reference date and the place."""
         self.change(setup=form.build_setup(), day=form.cleaned_data["day"], place=form.cleaned_data.get("place"))
 
@@ -80,13 +80,13 @@ class FillPage:
     def save_layout(self, form: LayoutForm) -> None:
         """Re-read the sheet with the chosen layout; unchanged columns keep their source unless the row type changes."""
         setup = form.build_setup()
-        opened = replace(self.opened, setup=setup, form=read_file(self.opened.data, setup, self.viewer))
+        opened = replace(self.opened, setup=setup, form=parse_form_file(self.opened.data, setup, self.viewer))
         moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
         title = self.fill.title
         if "sheet" in form.changed_data:  # another sheet lists other people
             opened, title = replace(opened, setup=replace(setup, query=None)), opened.form.title or title
-        setup = propose_setup(opened, title, mode="" if moved else form.cleaned_data["mode"])
-        lists = {Mode.PEOPLE, Mode.HOUSEHOLDS, Mode.MEMBERS}
+        setup = propose_form_setup(opened, title, mode="" if moved else form.cleaned_data["mode"])
+        lists = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
         if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= lists:
             kept = {key: one for key, one in self.setup.slots.items() if key in setup.slots or key.startswith("blank:")}
             setup = replace(setup, slots={**setup.slots, **kept})
@@ -100,7 +100,7 @@ class FillPage:
 
     def download_filled_form(self, form: HandOverForm) -> HttpResponse:
         """Fill in the form, log the handover and return the file."""
-        download, plan = fills.hand_over(
+        download, plan = fills.hand_over_filled_form(
             fill=self.fill,
             opened=self.opened,
             recipient=form.cleaned_data.get("recipient", ""),
@@ -108,28 +108,30 @@ class FillPage:
             by=self.viewer,
             now=self.opened.now,
         )
-        return send_file(download, plan.people, self.opened.source.field if self.opened.source else "name")
+        return serve_filled_file(download, plan.people, self.opened.source.field if self.opened.source else "name")
 
-    def send(self, form: SendForm) -> str:
+    def send(self, form: SendToCommunitiesForm) -> str:
         """Send the form to the chosen communities and return the new collection's URL."""
         given = {**form.cleaned_data, "communities": list(form.cleaned_data["communities"])}
-        sent = collections.send_form(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now, **given)
+        sent = collections.send_form_to_communities(
+            fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now, **given
+        )
         return reverse("sheets:collection", args=[sent.uuid])
 
     def submit_to_office(self, _form: HandOverForm) -> None:
         """Submit the fill to the office as the community's answer."""
-        collections.submit_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
+        collections.submit_collection_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
 
     def build_corrections(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
         opened, collected, start = self.opened, self.fill.collection_id is not None, self.request.GET.get("start", "")
         by_row = any(one.source == BY_ROW for one in self.setup.slots.values())
-        listing = self.setup.mode not in {Mode.ONE, Mode.COUNTS, Mode.SOURCE}
+        listing = self.setup.mode not in {RowMode.ONE, RowMode.COUNTS, RowMode.SOURCE}
         actions = {
             "who": Action(
                 _("选人和日期") if listing else _("范围和日期"),
                 self.save_selection,
-                partial(WhoForm, opened=opened, fixed_place=collected),
+                partial(ResidentSelectionForm, opened=opened, fixed_place=collected),
                 button=_("保存"),
                 note=_("什么条件都不选，就是全部居民。") if listing and not opened.has_rows else "",
                 icon="funnel",
@@ -153,7 +155,7 @@ class FillPage:
                 icon="list-checks",
             ),
         }
-        if self.setup.mode == Mode.ONE:
+        if self.setup.mode == RowMode.ONE:
             actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
         if opened.has_rows:
             actions["rows"] = Action(
@@ -209,12 +211,12 @@ class FillPage:
                 intro="sheets/confirm.html",
                 icon="send",
             )
-        elif self.fill.place.kind == Kind.STREET and self.viewer.can(COLLECT, self.fill.place_path):
+        elif self.fill.place.kind == Kind.STREET and self.viewer.can(COLLECT_PERMISSION, self.fill.place_path):
             actions["send"] = Action(
                 _("下发给社区"),
                 self.send,
-                SendForm,
-                offered=ready and not self.fill.sealed and setup.mode != Mode.ONE,
+                SendToCommunitiesForm,
+                offered=ready and not self.fill.sealed and setup.mode != RowMode.ONE,
                 success=_("已下发。"),
                 note=_("每个社区会收到一条待办，按现在的各列、条件和日期填。报齐以后可以下载汇总表。"),
                 intro="sheets/confirm.html",
@@ -225,7 +227,7 @@ class FillPage:
     def find_next_step(self) -> str:
         """Return the name of the next action, or "" if the file can be downloaded with one click."""
         if self.plan.refusal:
-            if self.setup.mode == Mode.ONE:
+            if self.setup.mode == RowMode.ONE:
                 return "person"
             reads = any(one.fact for one in self.setup.slots.values())
             return "who" if reads and not self.opened.has_rows else "columns"
@@ -243,19 +245,19 @@ class FillPage:
             "fill": self.fill,
             "opened": opened,
             "plan": self.plan,
-            "preview": Preview(opened, self.plan),
-            "doubts": list_doubts(opened),
-            "kind": source.title if source else MODES.get(Mode(self.setup.mode), ""),
+            "preview": FillPreview(opened, self.plan),
+            "doubts": describe_layout_doubts(opened),
+            "kind": source.title if source else MODES.get(RowMode(self.setup.mode), ""),
             "one_press": not self.find_next_step(),
             "most": SHOWN_NAMES,
         }
         if self.request.method != "POST" and "do" not in self.request.GET:
-            context["changes"] = compare_with_last(self.fill, opened, self.plan)
+            context["changes"] = compare_with_previous_list(self.fill, opened, self.plan)
             context["preview"].log_looks()  # type: ignore[attr-defined]
         return context
 
 
-def _show_closed(request: Request, fill: Fill, record: Record) -> HttpResponse:
+def _show_closed_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
     """Show a fill whose file has expired or belongs to another worker."""
     answer = Answer.objects.filter(collection=fill.collection_id, place=fill.place).first()
     links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
@@ -263,7 +265,7 @@ def _show_closed(request: Request, fill: Fill, record: Record) -> HttpResponse:
         links = [Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))]
     context = {
         "fill": fill,
-        "setup": Setup.load(fill.setup),
+        "setup": FormSetup.load(fill.setup),
         "by": get_public_actor_names([fill.made_by]).get(fill.made_by, ""),
     }
     context["reported"] = answer is not None and answer.fill_id == fill.pk
@@ -271,8 +273,8 @@ def _show_closed(request: Request, fill: Fill, record: Record) -> HttpResponse:
     return render_record(request, closed, next_step=links[0])
 
 
-@declare_page_access(verb=VERB, post=True)
-def show_fill(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
     """Show the preview of a form being filled in, or serve one of its actions."""
     fill = gate.get_visible_or_404(Fill.objects.select_related("place"), request.viewer, "read", uuid=uuid)
     record = Record(
@@ -282,9 +284,9 @@ def show_fill(request: Request, uuid: UUID) -> HttpResponse:
         template="sheets/fill.html",
         facts="sheets/fill_facts.html",
     )
-    opened = open_fill(fill, request.viewer, timezone.now(), request.COOKIES.get(sealing.COOKIE, ""))
+    opened = open_stored_fill(fill, request.viewer, timezone.now(), request.COOKIES.get(sealing.COOKIE, ""))
     if opened is None:
-        return _show_closed(request, fill, record)
+        return _show_closed_fill(request, fill, record)
     shown = FillPage(request, fill, opened)
     record = replace(record, context=shown.build_context)
     return serve_record(request, record, shown.build_actions(), next_step=shown.find_next_step())

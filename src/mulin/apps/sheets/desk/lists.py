@@ -16,13 +16,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets import sealing
-from mulin.apps.sheets.actions.fills import Upload, forget_form, start_fill
+from mulin.apps.sheets.actions.fills import Upload, delete_remembered_form, start_form_fill
 from mulin.apps.sheets.forms.fills import UploadForm
 from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Fill, RememberedForm
-from mulin.apps.sheets.owed import list_owed_answers
-from mulin.apps.sheets.queries.opening import VERB
-from mulin.apps.sheets.rules.setup import Mode, Setup
+from mulin.apps.sheets.owed import list_unsubmitted_answers
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
@@ -46,9 +46,9 @@ from mulin.core.workbench import (
 )
 
 
-def list_views(viewer: Viewer) -> list[ListTab]:
+def list_form_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the form-filling lists."""
-    owed = list_owed_answers(viewer, timezone.now()).count()
+    owed = list_unsubmitted_answers(viewer, timezone.now()).count()
     return [
         ListTab(_("记住的表"), reverse("sheets:forms")),
         ListTab(_("街道下发"), reverse("sheets:collections"), owed or None),
@@ -56,19 +56,19 @@ def list_views(viewer: Viewer) -> list[ListTab]:
     ]
 
 
-def build_upload(request: Request, person: Person | None = None) -> Action:
+def build_upload_action(request: Request, person: Person | None = None) -> Action:
     """Return the action that starts a fill from an uploaded form."""
 
     def run(form: UploadForm) -> HttpResponse:
-        file, secret = form.cleaned_data["file"], sealing.get_secret(request)
-        fill = start_fill(
+        file, secret = form.cleaned_data["file"], sealing.get_browser_secret(request)
+        fill = start_form_fill(
             upload=Upload(file.name, file.read(), secret, form.cleaned_data["head_row"]),
             place=form.cleaned_data["place"],
             person=person.uuid if person else None,
             by=request.viewer,
             now=timezone.now(),
         )
-        return sealing.set_secret(redirect("sheets:fill", fill.uuid), secret)
+        return sealing.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
 
     return Action(
         _("上传表格"),
@@ -80,9 +80,9 @@ def build_upload(request: Request, person: Person | None = None) -> Action:
     )
 
 
-def _select_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
+def _list_remembered_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
     mine = (
-        Fill.objects.filter(viewer.build_scope_filter(VERB), form=OuterRef("pk"))
+        Fill.objects.filter(viewer.build_scope_filter(FILL_PERMISSION), form=OuterRef("pk"))
         .values("form")
         .annotate(at=Max("done_at"))
     )
@@ -90,47 +90,47 @@ def _select_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
     return gate.filter_visible(rows.order_by("-saved_at", "-pk"), viewer, "list")
 
 
-def _describe_kind(form: RememberedForm) -> str:
-    mode = Mode(Setup.load(form.setup).mode)
+def _describe_form_mode(form: RememberedForm) -> str:
+    mode = RowMode(FormSetup.load(form.setup).mode)
     return str(MODES.get(mode, _("一件事一行")))
 
 
-def _build_again_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
+def _build_refill_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
     if not getattr(form, "size", 0):
         return Cell(_("上传新表"), href=reverse("sheets:forms", query={"do": "upload"}), style="button")
     return Cell(_("填这张") if query else _("再填一次"), post=reverse("sheets:again", args=[form.uuid], query=query))
 
 
-def _build_forgetting(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
+def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
     def run(_form: object) -> None:
         require(
             all(gate.has_permission(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存的人可以删除。")
         )
         for one in ticked:
-            forget_form(form=one, by=viewer)
+            delete_remembered_form(form=one, by=viewer)
 
     return Action(_("删除"), run, note=_("全街道都不再记得这些表的填法，下次上传要重新核对。"), success=_("已删除。"))
 
 
-@declare_page_access(verb=VERB, post=True)
-def list_forms(request: Request) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def show_remembered_forms(request: Request) -> HttpResponse:
     """List the forms whose setup has been saved for reuse in the sub-district."""
     viewer = request.viewer
     listing = Listing(
         title=gettext_lazy("填表"),
         subtitle=_("上传上级的表，用居民档案填好，原样下载"),
-        rows=_select_forms(viewer),
-        views=list_views(viewer),
+        rows=_list_remembered_forms(viewer),
+        views=list_form_tabs(viewer),
         filters=[SearchFilter(_("表的名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), "title", sort="title"),
-            Column(gettext_lazy("表的样式"), _describe_kind),
+            Column(gettext_lazy("表的样式"), _describe_form_mode),
             Column(gettext_lazy("上次填写"), "filled_at", sort="filled_at"),
-            Column(gettext_lazy("操作"), _build_again_cell),
+            Column(gettext_lazy("操作"), _build_refill_cell),
         ],
         key="uuid",
-        bulk={"forget": BulkAction(_("删除"), partial(_build_forgetting, viewer))},
-        actions={"upload": build_upload(request)},
+        bulk={"forget": BulkAction(_("删除"), partial(_build_bulk_delete_action, viewer))},
+        actions={"upload": build_upload_action(request)},
         primary="upload",
         default_post="upload",
         export=None,
@@ -139,20 +139,20 @@ def list_forms(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=VERB, post=True)
-def fill_for_person(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def list_forms_for_resident(request: Request, uuid: UUID) -> HttpResponse:
     """List the remembered one-person forms that can be filled in for a resident."""
-    person = get_person_or_404(request.viewer, uuid, VERB)
+    person = get_person_or_404(request.viewer, uuid, FILL_PERMISSION)
     listing = Listing(
         title=_("填申请表"),
         subtitle=person.name,
         parent=Link(person.name, reverse("people:person", args=[person.uuid])),
-        rows=_select_forms(request.viewer).filter(one_person=True, size__gt=0),  # type: ignore[misc]
+        rows=_list_remembered_forms(request.viewer).filter(one_person=True, size__gt=0),  # type: ignore[misc]
         columns=[
             Column(gettext_lazy("表格"), "title"),
-            Column(gettext_lazy("操作"), partial(_build_again_cell, query={"person": str(person.uuid)})),
+            Column(gettext_lazy("操作"), partial(_build_refill_cell, query={"person": str(person.uuid)})),
         ],
-        actions={"upload": build_upload(request, person)},
+        actions={"upload": build_upload_action(request, person)},
         primary="upload",
         default_post="upload",
         export=None,
@@ -161,9 +161,9 @@ def fill_for_person(request: Request, uuid: UUID) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _find_place(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
+def _choose_fill_place(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
     """Return the resident's community, else where the viewer last filled the form, else the first place."""
-    places = list_permitted_places(viewer, VERB)
+    places = list_permitted_places(viewer, FILL_PERMISSION)
     last = form.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False).order_by("-done_at", "-pk")
     place = (
         find_community_of_path(person.place_path)
@@ -175,44 +175,46 @@ def _find_place(viewer: Viewer, form: RememberedForm, person: Person | None) -> 
     raise Refusal(_("填表需要整个社区的权限，请找管理员开通。"))
 
 
-@declare_page_access(verb=VERB, get=False, post=True)
-def fill_again(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION, get=False, post=True)
+def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
     """Start a fill from a remembered blank form."""
     viewer, asked = request.viewer, request.GET.get("person")
     form = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
     if asked and not parse_uuid(asked):
         raise Http404
-    person = get_person_or_404(viewer, parse_uuid(asked), VERB) if asked else None
+    person = get_person_or_404(viewer, parse_uuid(asked), FILL_PERMISSION) if asked else None
     with refusal_as_message(request, messages.WARNING):
         require(form.blank, _("这张表上次带着名单，没有保存。请上传新表，填法还记得。"))
-        secret = sealing.get_secret(request)
-        fill = start_fill(
+        secret = sealing.get_browser_secret(request)
+        fill = start_form_fill(
             upload=Upload(form.file_name, bytes(form.blank), secret),
-            place=_find_place(viewer, form, person),
+            place=_choose_fill_place(viewer, form, person),
             person=person.uuid if person else None,
             by=viewer,
             now=timezone.now(),
         )
-        return sealing.set_secret(redirect("sheets:fill", fill.uuid), secret)
+        return sealing.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
     return redirect("sheets:forms")
 
 
-@declare_page_access(verb=VERB)
-def list_fills(request: Request) -> HttpResponse:
+@declare_page_access(verb=FILL_PERMISSION)
+def list_form_fills(request: Request) -> HttpResponse:
     """List the completed fills at the viewer's places, and the viewer's own drafts."""
     viewer = request.viewer
     rows = Fill.objects.select_related("place").defer("file").order_by("-made_at", "-pk")
     listing = Listing(
         title=gettext_lazy("填表"),
         rows=gate.filter_visible(rows, viewer, "list"),
-        views=list_views(viewer),
+        views=list_form_tabs(viewer),
         filters=[SearchFilter(_("表的名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), lambda fill: Cell(fill.title, href=reverse("sheets:fill", args=[fill.uuid]))),
             Column(gettext_lazy("填报范围"), "place__title"),
             Column(gettext_lazy("统计到哪天"), "day", sort="day"),
             Column(gettext_lazy("行数"), lambda fill: fill.rows if fill.done_at else "", numeric=True),
-            Column(gettext_lazy("交给哪个单位"), lambda fill: Setup.load(fill.setup).recipient if fill.done_at else ""),
+            Column(
+                gettext_lazy("交给哪个单位"), lambda fill: FormSetup.load(fill.setup).recipient if fill.done_at else ""
+            ),
             Column(gettext_lazy("完成时间"), lambda fill: fill.done_at or Cell(_("草稿"), style="tag"), sort="done_at"),
         ],
         links=[Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")],

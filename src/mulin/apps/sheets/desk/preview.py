@@ -11,12 +11,12 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.forms.setup import name_slot
+from mulin.apps.sheets.forms.setup import format_slot_label
 from mulin.apps.sheets.queries import items, sources
-from mulin.apps.sheets.queries.files import write_plan
+from mulin.apps.sheets.queries.files import write_filled_file
 from mulin.apps.sheets.queries.opening import OpenForm
-from mulin.apps.sheets.queries.plan import Line, Plan, Speller
-from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, EMPTY, FACT, SERIAL, TYPED, Mode, Slot
+from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
+from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, EMPTY, FACT, SERIAL, TYPED, RowMode, Slot
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.identity_numbers import list_undecryptable_numbers
 from mulin.core.refusals import catch_refusal, require
@@ -42,14 +42,14 @@ PROBLEMS = {
 }
 
 
-def list_doubts(opened: OpenForm) -> list[str]:
+def describe_layout_doubts(opened: OpenForm) -> list[str]:
     """Return a sentence for each thing the workbook engine was unsure of when reading the sheet."""
     layout = opened.layout
     facts = {"sheet": layout.sheet, "first": layout.head_rows[0], "last": layout.head_rows[1]} if layout else {}
     return [str(DOUBTS[doubt]) % facts for doubt in opened.doubts if doubt in DOUBTS]
 
 
-def show_value(slot: Slot, value: Any) -> str:
+def format_cell_value(slot: Slot, value: Any) -> str:
     """Return a value as it will appear in the filled file."""
     if isinstance(value, list):
         return " ".join(f"☑{one}" for one in value)
@@ -60,16 +60,16 @@ def show_value(slot: Slot, value: Any) -> str:
 
 
 @dataclass
-class Preview:
+class FillPreview:
     """The parts of a fill's preview page, each computed when the template asks for it."""
 
     opened: OpenForm
-    plan: Plan
+    plan: FillPlan
 
     def __post_init__(self) -> None:
-        self.speller = Speller(self.opened, Plan())
+        self.speller = CellFormatter(self.opened, FillPlan())
         self.slots = {slot.key: slot for slot in self.opened.slots}
-        self.is_counts = self.opened.setup.mode == Mode.COUNTS
+        self.is_counts = self.opened.setup.mode == RowMode.COUNTS
         self.shown = self.plan.lines[: SHOWN_COUNTS if self.is_counts else SHOWN_ROWS]
         self.differences = self.plan.differences[:SHOWN_NAMES]
 
@@ -77,7 +77,7 @@ class Preview:
     def _written(self) -> tuple[Filled | None, str]:
         with catch_refusal() as tried:
             require(not self.plan.refusal, self.plan.refusal)
-            return write_plan(self.opened, self.plan), ""
+            return write_filled_file(self.opened, self.plan), ""
         return None, tried.why
 
     @property
@@ -98,14 +98,14 @@ class Preview:
             subjects = {one for item in seen for one in item.people}
             log_person_access(subjects, field=source.field, purpose=items.PURPOSE, viewer=opened.viewer, now=opened.now)
         elif people := list({item.person: None for item in seen if item.person}):
-            items.load_items(opened, people, log=True, whole=True)
+            items.load_row_subjects(opened, people, log=True, whole=True)
 
     @property
     def columns(self) -> list[Slot]:
         """Return the slots of the table's visible columns."""
         return [slot for slot in self.slots.values() if slot.column and not slot.column.hidden]
 
-    def _build_cell(self, line: Line, slot: Slot, number: int) -> Cell:
+    def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
         column, layout = slot.column, self.opened.layout
         if figure := line.figures.get(slot.key):
             if figure.count is None:
@@ -114,14 +114,14 @@ class Preview:
         theirs = next((row for row in layout.rows if row.number == line.row), None) if layout and line.row else None
         if column and theirs and theirs.values.get(column.number) is not None:
             return Cell(
-                self.speller.mask_for_preview(slot, show_value(slot, theirs.values[column.number])), style="soft"
+                self.speller.mask_for_preview(slot, format_cell_value(slot, theirs.values[column.number])), style="soft"
             )
         totals = {row.number: row.open for row in layout.total_rows} if layout else {}
         if column and (column.formula or (line.row in totals and not totals[line.row])):
             return Cell(_("公式"), style="soft")
         if self.opened.setup.get(slot).source == SERIAL or (column and column.serial and column.locked):
             return Cell(str(number))
-        text = self.speller.mask_for_preview(slot, show_value(slot, line.cells.get(slot.key)))
+        text = self.speller.mask_for_preview(slot, format_cell_value(slot, line.cells.get(slot.key)))
         names = self.opened.setup.get(slot).fact in {"name", self.opened.source and self.opened.source.key}
         return Cell(text, href=line.item.url if names and text else "")
 
@@ -142,20 +142,22 @@ class Preview:
     def _parts(self) -> tuple[Part, ...]:
         return self.opened.layout.parts if self.opened.layout and not (self.opened.has_rows or self.is_counts) else ()
 
-    def _name_line(self, line: Line) -> str:
+    def _name_line(self, line: PlannedRow) -> str:
         return self._parts[line.part].label if self._parts else line.item.label if self.has_labels else ""
 
     @property
     def blanks(self) -> list[tuple[str, object]]:
         """Return the label and value of each blank outside the table that gets filled."""
         filled = ((self.slots[key], value) for key, value in self.plan.blanks.items() if value is not None)
-        return [(slot.label, self.speller.mask_for_preview(slot, show_value(slot, value))) for slot, value in filled]
+        return [
+            (slot.label, self.speller.mask_for_preview(slot, format_cell_value(slot, value))) for slot, value in filled
+        ]
 
     @property
     def missing(self) -> list[dict[str, Any]]:
         """Return, for each slot, the residents for whom the roll lacks the value."""
         return [
-            {"slot": slot, "count": len(some), "items": some[:SHOWN_NAMES], "required": _is_required(slot)}
+            {"slot": slot, "count": len(some), "items": some[:SHOWN_NAMES], "required": _is_required_column(slot)}
             for slot in self.slots.values()
             if (some := self.plan.missing.get(slot.key))
         ]
@@ -166,10 +168,10 @@ class Preview:
         setup, rows = self.opened.setup, self.opened.layout.rows if self.opened.layout else ()
         gaps = {number for row in rows for number in row.open}
         return [
-            (slot.label, _is_required(slot))
+            (slot.label, _is_required_column(slot))
             for slot in self.slots.values()
-            if slot.writable and slot.heads and (slot.column or setup.mode == Mode.ONE or slot.key in setup.slots)
-            if setup.get(slot).source == TYPED or not (slot.blank and setup.mode != Mode.ONE)
+            if slot.writable and slot.heads and (slot.column or setup.mode == RowMode.ONE or slot.key in setup.slots)
+            if setup.get(slot).source == TYPED or not (slot.blank and setup.mode != RowMode.ONE)
             if setup.get(slot).source in {EMPTY, TYPED} and not setup.get(slot).text
             if not (self.opened.has_rows and slot.column and slot.column.number not in gaps)
         ]
@@ -194,17 +196,19 @@ class Preview:
     def new_codes(self) -> list[tuple[str, str, str]]:
         """Return (column, value, code) for each guessed code that needs confirmation."""
         codes = sorted(self.plan.new_codes.items(), key=lambda one: list(self.slots).index(one[0][0]))
-        return [(self.slots[key].label, word, show_value(self.slots[key], one.value)) for (key, word), one in codes]
+        return [
+            (self.slots[key].label, word, format_cell_value(self.slots[key], one.value)) for (key, word), one in codes
+        ]
 
     @property
-    def shown_differences(self) -> list[tuple[Line, str, object, object]]:
+    def shown_differences(self) -> list[tuple[PlannedRow, str, object, object]]:
         """Return (row, column, sheet's value, roll's value) for pre-filled cells that differ from the roll."""
         hide = self.speller.mask_for_preview
         return [
             (
                 one.line,
                 one.slot.label,
-                *(hide(one.slot, show_value(one.slot, value)) for value in (one.theirs, one.ours)),
+                *(hide(one.slot, format_cell_value(one.slot, value)) for value in (one.theirs, one.ours)),
             )  # type: ignore[misc]
             for one in self.differences
         ]
@@ -267,7 +271,7 @@ class Preview:
     def _explain_file(self) -> Iterator[str]:
         if self.filled is None:
             return
-        yield from map(_explain_problem, self.filled.problems[:SHOWN_NAMES])
+        yield from map(_explain_cell_problem, self.filled.problems[:SHOWN_NAMES])
         if len(self.filled.files) > 1:
             yield _("这张表受保护，不能加行，所以分成 %(n)s 份，打包下载。") % {"n": len(self.filled.files)}
         if self.filled.uncomputed:
@@ -278,7 +282,7 @@ class Preview:
     @property
     def assignments(self) -> list[tuple[str, str]]:
         """Return each slot's label with a description of its data source."""
-        opened, of_facts = self.opened, sources.list_fact_sources(self.opened) if not self.is_counts else []
+        opened, of_facts = self.opened, sources.list_data_source_choices(self.opened) if not self.is_counts else []
         found = []
         for slot in self.slots.values():
             one = opened.setup.get(slot)
@@ -289,15 +293,19 @@ class Preview:
             elif self.is_counts and one.fact in opened.catalogue:
                 words = str(opened.catalogue[one.fact].label)
             else:
-                words = f"“{one.text}”" if one.text else dict(sources.list_sources(opened, slot, of_facts))[one.source]
-            if one.source or not slot.blank or opened.setup.mode == Mode.ONE:
-                found.append((name_slot(slot), words))
+                words = (
+                    f"“{one.text}”"
+                    if one.text
+                    else dict(sources.list_slot_source_choices(opened, slot, of_facts))[one.source]
+                )
+            if one.source or not slot.blank or opened.setup.mode == RowMode.ONE:
+                found.append((format_slot_label(slot), words))
         return found
 
 
-def _is_required(slot: Slot) -> bool:
+def _is_required_column(slot: Slot) -> bool:
     return bool(slot.column and slot.column.required)
 
 
-def _explain_problem(problem: Problem) -> str:
+def _explain_cell_problem(problem: Problem) -> str:
     return str(PROBLEMS[problem.reason]) % {"cell": problem.cell, "length": len(str(problem.wanted))}

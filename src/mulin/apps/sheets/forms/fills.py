@@ -13,8 +13,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
 from mulin.apps.sheets.queries import items, sources
-from mulin.apps.sheets.queries.opening import VERB, OpenForm
-from mulin.apps.sheets.rules.setup import Mode, Setup
+from mulin.apps.sheets.queries.opening import FILL_PERMISSION, OpenForm
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
@@ -38,7 +38,7 @@ class PlaceField(forms.ModelChoiceField):  # type: ignore[type-arg]
 
 def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
     """Add a place field if the viewer works for several places; return the viewer's first place."""
-    places = list_permitted_places(viewer, VERB)
+    places = list_permitted_places(viewer, FILL_PERMISSION)
     found = list(places[:2])
     if len(found) > 1:
         form.fields["place"] = PlaceField(
@@ -81,7 +81,7 @@ class UploadForm(forms.Form):
             raise forms.ValidationError(_("填表需要整个社区的权限，请找管理员开通。"))
 
 
-class WhoForm(forms.Form):
+class ResidentSelectionForm(forms.Form):
     """A form for the residents to list and the reference date, with only the fields that fit the sheet."""
 
     saved = forms.ChoiceField(
@@ -105,21 +105,21 @@ class WhoForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened, setup = opened, opened.setup
         self.initial = {"day": opened.day, "wall": setup.wall, "replace_rows": setup.replace_rows}
-        self.initial |= {"first_day": items.find_first_day(opened), "place": opened.place.path}
-        wanted = {"day"} | ({"first_day"} if setup.mode == Mode.SOURCE else set())
-        wanted |= {"wall"} if setup.mode not in {Mode.COUNTS, Mode.ONE} else set()
+        self.initial |= {"first_day": items.get_period_start(opened), "place": opened.place.path}
+        wanted = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
+        wanted |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
         wanted |= {"replace_rows"} if opened.came_filled else set()
-        if setup.mode not in {Mode.SOURCE, Mode.ONE}:
+        if setup.mode not in {RowMode.SOURCE, RowMode.ONE}:
             wanted |= self._set_up_condition_fields()
         self.fields = {name: field for name, field in self.fields.items() if name in wanted}
-        if not fixed_place and setup.mode != Mode.ONE:
+        if not fixed_place and setup.mode != RowMode.ONE:
             _add_place_field(self, opened.viewer)
 
     def _set_up_condition_fields(self) -> set[str]:
         opened, nothing = self.opened, [("", _("不限"))]
         flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
         here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
-        saved = [(query or EVERYBODY, name) for query, name in sources.list_saved_lists(opened.viewer)]
+        saved = [(query or EVERYBODY, name) for query, name in sources.list_saved_resident_lists(opened.viewer)]
         choices: dict[str, Sequence[tuple[str, Any]]] = {
             "saved": [("", _("不用")), *saved] if saved else [],
             "sex": [*nothing, *((one.code, one.label) for one in opened.catalogue["sex"].choices)],
@@ -182,7 +182,7 @@ class WhoForm(forms.Form):
             conditions += [Condition(key, ("yes",)) for key in marks]
         return Selection(tuple(conditions)).to_query().urlencode()
 
-    def build_setup(self) -> Setup:
+    def build_setup(self) -> FormSetup:
         """Return the fill's setup updated with the chosen options and selection."""
         given, setup = self.cleaned_data, self.opened.setup
         chosen = {name: given[name] for name in ("wall", "replace_rows") if name in given}
@@ -230,7 +230,7 @@ class DeadlineForm(forms.Form):
     due_on = DayField(label=gettext_lazy("截止日期"))
 
 
-class SendForm(TokenForm, DeadlineForm):
+class SendToCommunitiesForm(TokenForm, DeadlineForm):
     """A form to choose the communities that must fill in a sheet, and the deadline."""
 
     note = forms.CharField(
@@ -246,7 +246,7 @@ class SendForm(TokenForm, DeadlineForm):
         self.fields["communities"].queryset = list_communities()  # type: ignore[attr-defined]
 
 
-class ReturnForm(forms.Form):
+class ReturnAnswerForm(forms.Form):
     """A form for the reason why a community's answer is sent back."""
 
     reason = forms.CharField(

@@ -14,9 +14,9 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.sheets.queries import sources
 from mulin.apps.sheets.queries.matching import NOBODY
 from mulin.apps.sheets.queries.opening import OpenForm, has_identity_number
-from mulin.apps.sheets.queries.plan import Plan
-from mulin.apps.sheets.rules.setup import BY_ROW, EMPTY, TYPED, Assignment, Mode, Setup, Slot
-from mulin.apps.sheets.rules.spellings import Word, find_choice
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.rules.setup import BY_ROW, EMPTY, TYPED, FormSetup, RowMode, Slot, SlotAssignment
+from mulin.apps.sheets.rules.spellings import Word, find_matching_choice
 from mulin.core import row_sources
 from mulin.core.fields import WholeNumberField
 from mulin.core.people.models import Person
@@ -26,11 +26,11 @@ from mulin.core.typed import normalize_input
 LAST_HEAD_ROW = 200
 ROWS_AT_ONCE = 50
 MODES = {
-    Mode.PEOPLE: gettext_lazy("一人一行"),
-    Mode.HOUSEHOLDS: gettext_lazy("一户一行"),
-    Mode.MEMBERS: gettext_lazy("按户排列，每个成员一行"),
-    Mode.COUNTS: gettext_lazy("统计表，只填数字"),
-    Mode.ONE: gettext_lazy("一人一张"),
+    RowMode.PEOPLE: gettext_lazy("一人一行"),
+    RowMode.HOUSEHOLDS: gettext_lazy("一户一行"),
+    RowMode.MEMBERS: gettext_lazy("按户排列，每个成员一行"),
+    RowMode.COUNTS: gettext_lazy("统计表，只填数字"),
+    RowMode.ONE: gettext_lazy("一人一张"),
 }
 
 
@@ -56,9 +56,9 @@ class LayoutForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.initial = {**initial, "examples": ",".join(map(str, layout.example_rows))}
         self.opened = opened
-        others = [(Mode.SOURCE.value, one.title) for one in row_sources.list_row_sources(opened.viewer)[:1]]
+        others = [(RowMode.SOURCE.value, one.title) for one in row_sources.list_row_sources(opened.viewer)[:1]]
         self.fields["sheet"].choices = [(name, name) for name in layout.sheets]  # type: ignore[attr-defined]
-        modes = [(mode.value, label) for mode, label in MODES.items() if mode != Mode.ONE]
+        modes = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
         self.fields["mode"].choices = [*modes, *others]  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:
@@ -73,7 +73,7 @@ class LayoutForm(forms.Form):
         if self.cleaned_data.get("first", 0) > self.cleaned_data.get("last", LAST_HEAD_ROW):
             self.add_error("last", _("不能小于开始的行号。"))
 
-    def build_setup(self) -> Setup:
+    def build_setup(self) -> FormSetup:
         """Return the setup with the layout changes; choosing another worksheet resets the other overrides."""
         given, setup, changed = self.cleaned_data, self.opened.setup, set(self.changed_data)
         if "sheet" in changed:
@@ -83,7 +83,7 @@ class LayoutForm(forms.Form):
         if "examples" in changed:
             setup = replace(setup, example_rows=given["examples"])
         if "mode" in changed and self.opened.layout and self.opened.layout.kind != "blank":
-            setup = replace(setup, kind="counts" if given["mode"] == Mode.COUNTS else "rows")
+            setup = replace(setup, kind="counts" if given["mode"] == RowMode.COUNTS else "rows")
         return replace(setup, checked=True)
 
 
@@ -92,11 +92,11 @@ class ColumnsForm(forms.Form):
 
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.opened, of_facts = opened, sources.list_fact_sources(opened)
+        self.opened, of_facts = opened, sources.list_data_source_choices(opened)
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
         for index, slot in self.slots.items():
-            now, label = opened.setup.get(slot), name_slot(slot)
-            choices = sources.list_sources(opened, slot, of_facts)
+            now, label = opened.setup.get(slot), format_slot_label(slot)
+            choices = sources.list_slot_source_choices(opened, slot, of_facts)
             self.fields[f"source_{index}"] = forms.ChoiceField(
                 label=label, choices=choices, initial=now.source, required=False
             )
@@ -126,19 +126,19 @@ class ColumnsForm(forms.Form):
                     self.add_error(name, _("这一列要统一填写的话，左边请选“统一填写”。"))
                 source = TYPED
             text = self._validate_fixed_text(name, slot, text) if source == TYPED else ""
-            self.assignments[slot.key] = Assignment(source, text, before.codes if source == before.source else {})
+            self.assignments[slot.key] = SlotAssignment(source, text, before.codes if source == before.source else {})
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
             self.add_error(name, _("身份证号不能统一填写，请登记到居民档案里。"))
         elif text and slot.choices and text not in slot.choices:
-            if found := find_choice(Word(text), slot.choices):
+            if found := find_matching_choice(Word(text), slot.choices):
                 return found
             self.add_error(name, _("这一列只能填：%(choices)s") % {"choices": _("、").join(slot.choices[:20])})
         return text
 
 
-def name_slot(slot: Slot) -> str:
+def format_slot_label(slot: Slot) -> str:
     """Return a slot's label with its column letter or row number."""
     return (
         f"{slot.column.letter} {slot.label}" if slot.column else f"{slot.row} {slot.label}" if slot.row else slot.label
@@ -148,7 +148,7 @@ def name_slot(slot: Slot) -> str:
 class CodesForm(forms.Form):
     """A form to choose the code written for each roll value that a code list spells differently or lacks."""
 
-    def __init__(self, *args: Any, opened: OpenForm, plan: Plan, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.opened, slots = opened, {slot.key: slot for slot in opened.slots}
         order = {key: index for index, key in enumerate(slots)}
@@ -167,7 +167,7 @@ class CodesForm(forms.Form):
         """Return a field name based on the value, as the roll may gain values between display and submission."""
         return f"code_{[slot.key for slot in self.opened.slots].index(key)}_{word.encode().hex()[:80]}"
 
-    def build_setup(self) -> Setup:
+    def build_setup(self) -> FormSetup:
         """Return the setup with the confirmed codes."""
         slots = dict(self.opened.setup.slots)
         for key, word in self.words:
@@ -176,7 +176,7 @@ class CodesForm(forms.Form):
         return replace(self.opened.setup, slots=slots)
 
 
-def describe_candidate(person: Person) -> str:
+def describe_match_candidate(person: Person) -> str:
     """Return a resident's name, address and birth year, to tell namesakes apart."""
     born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
     left = _("已迁出或去世") if person.left_on else ""
@@ -186,7 +186,7 @@ def describe_candidate(person: Person) -> str:
 class RowsForm(forms.Form):
     """A form to identify the resident in ambiguous rows and to choose per-row values, one batch at a time."""
 
-    def __init__(self, *args: Any, opened: OpenForm, plan: Plan, start: int = 0, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, start: int = 0, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         asked = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
         matches = {match.row.number: match for match in plan.matches}
@@ -197,7 +197,7 @@ class RowsForm(forms.Form):
             match = matches.get(line.row)
             label = _("第 %(row)s 行 %(name)s") % {"row": line.row, "name": match.name if match else line.item.label}
             if match and match.candidates:
-                people = [(str(one.uuid), describe_candidate(one)) for one in match.candidates]
+                people = [(str(one.uuid), describe_match_candidate(one)) for one in match.candidates]
                 self.fields[f"row_{line.row}"] = forms.ChoiceField(
                     label=_("%(row)s：是哪一位？") % {"row": label},
                     help_text=match.why,

@@ -14,7 +14,7 @@ from mulin.apps.sheets.queries.opening import OpenForm
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, Slot
-from mulin.apps.sheets.rules.spellings import Word, find_choice
+from mulin.apps.sheets.rules.spellings import Word, find_matching_choice
 from mulin.core import gate
 from mulin.core.people.facts import Condition, Selection, SelectionCount
 from mulin.core.people.facts.households import build_household_key
@@ -34,7 +34,7 @@ _UNITS = {"": None, "人": False, "名": False, "户": True}
 
 
 @dataclass(frozen=True)
-class Figure:
+class CountCell:
     """A cell of a count table. Without a `count` it stays empty; `why` and `elsewhere` give the reason."""
 
     count: SelectionCount | None = None
@@ -42,12 +42,12 @@ class Figure:
     elsewhere: bool = False
 
 
-def list_areas(measure: Measure | None) -> list[Condition]:
+def list_area_conditions(measure: Measure | None) -> list[Condition]:
     """Return a measure's conditions on community and grid."""
     return [one for one in measure.conditions if one.key in AREAS] if measure else []
 
 
-def _read_totals(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+def _resolve_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
     """Interpret a bare 合计 by its neighbours: the sum of age bands, everybody beside 男 and 女, else unknown."""
     is_total = [
         one == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
@@ -63,12 +63,12 @@ def _read_totals(slots: Sequence[Slot], measures: list[Measure | None]) -> list[
     return [total if totalled else one for one, totalled in zip(measures, is_total, strict=True)]
 
 
-class Counter:
+class ResidentCounter:
     """A counter of residents for one form's table, which queries the roll once per distinct condition."""
 
     def __init__(self, opened: OpenForm) -> None:
         self.opened = opened
-        self.vocabulary = labels.build_vocabulary(opened.catalogue.values())
+        self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
         self.communities: list[Place] = list(list_communities())
         self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
         self._sets: dict[Condition, tuple[set[int], set[int]] | None] = {}
@@ -94,7 +94,7 @@ class Counter:
 
     def _parse_area_label(self, text: str, within: str) -> Condition | None:
         names = {one.name: one.path for one in self.communities}
-        if name := find_choice(Word(text), list(names)):
+        if name := find_matching_choice(Word(text), list(names)):
             return Condition("community", (names[name],))
         homes = {one.path: one.name_key for one in self.communities if one.path.startswith(within)}
         found = [
@@ -125,7 +125,7 @@ class Counter:
                 part: Measure | None = Measure((area,))
                 within = area.values[0] if area.key == "community" else within
             else:
-                part = Measure() if labels.TOTAL.fullmatch(head) else labels.read_label(head, self.vocabulary)
+                part = Measure() if labels.TOTAL.fullmatch(head) else labels.parse_count_label(head, self.vocabulary)
             if part is None:
                 return None
             measure = measure.combine_with(part)
@@ -133,10 +133,10 @@ class Counter:
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Parse all row or all column labels. One total among areas is their sum; several totals are unknown."""
-        measures = labels.separate_bands([self.parse_slot_measure(slot) for slot in slots])
-        areas = [found[-1] for measure in measures if (found := list_areas(measure))]
+        measures = labels.separate_age_bands([self.parse_slot_measure(slot) for slot in slots])
+        areas = [found[-1] for measure in measures if (found := list_area_conditions(measure))]
         if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
-            return _read_totals(slots, measures)
+            return _resolve_total_labels(slots, measures)
         totals = [one for one in measures if one == Measure()]
         own = tuple(
             dict.fromkeys(value for area in areas for value in area.values if self.is_within_place(area.key, value))
@@ -174,31 +174,31 @@ class Counter:
             self._sets[condition] = self._load_matching_residents(condition)
         return self._sets[condition]
 
-    def count_cell(self, measure: Measure | None) -> Figure:
+    def count_cell(self, measure: Measure | None) -> CountCell:
         """Count one cell; the result is unknown, not 0, if the roll has no residents or no such data there."""
         if measure is None:
-            return Figure(why=_("看不出要统计什么，或者档案里没有这一项"))
-        areas = list_areas(measure)
+            return CountCell(why=_("看不出要统计什么，或者档案里没有这一项"))
+        areas = list_area_conditions(measure)
         if any(not self.is_within_place(area.key, value) for area in areas for value in area.values):
-            return Figure(why=_("不在本次填报的范围内"), elsewhere=True)
+            return CountCell(why=_("不在本次填报的范围内"), elsewhere=True)
         sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
         if len(sets) < len(measure.conditions):
-            return Figure(why=_("没有权限，或者这一项已经停用"))
+            return CountCell(why=_("没有权限，或者这一项已经停用"))
         there = set(self.residents).intersection(*(sets[area][0] for area in areas))
         if not there:
-            return Figure(why=_("档案里没有这里的居民"))
+            return CountCell(why=_("档案里没有这里的居民"))
         return self._count_within_area(measure, there, sets)
 
     def _count_within_area(
         self, measure: Measure, there: set[int], sets: dict[Condition, tuple[set[int], set[int]]]
-    ) -> Figure:
+    ) -> CountCell:
         homes = {self.residents[pk][0] for pk in there}
         neighbours = self._list_community_residents(frozenset(homes))
         # The fact is recorded for nobody in these communities, so 0 would be a false figure.
         if any(neighbours <= unknown for one, (_met, unknown) in sets.items() if one.key not in AREAS):
-            return Figure(why=_("档案里还没有登记这一项"))
+            return CountCell(why=_("档案里还没有登记这一项"))
         if any(one.key.startswith("mark") for one in sets) and not homes & self.homes_with_marks:
-            return Figure(why=_("档案里还没有登记这一项"))
+            return CountCell(why=_("档案里还没有登记这一项"))
         met = there.intersection(*(found[0] for found in sets.values()))
         possible = neighbours.intersection(*(found[0] | found[1] for found in sets.values()))
         number, uncounted = len(met), len(possible - met)
@@ -206,9 +206,9 @@ class Counter:
             keys = [self.residents[pk][2] for pk in met]
             number, uncounted = len(set(keys) - {None}), uncounted + keys.count(None)
             if keys and not number:
-                return Figure(why=_("档案里还没有登记门牌"))
+                return CountCell(why=_("档案里还没有登记门牌"))
         selection = self.opened.select_residents(*measure.conditions)
-        return Figure(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
+        return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
 
     def _list_community_residents(self, homes: frozenset[str]) -> set[int]:
         found = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
@@ -236,7 +236,7 @@ class Counter:
     def read_part(self, label: str) -> Measure | None:
         """Return whom the label of a part of a list means."""
         area = self._parse_area_label(label, self.opened.place.path)
-        return Measure((area,)) if area else labels.read_label(label, self.vocabulary, title=True)
+        return Measure((area,)) if area else labels.parse_count_label(label, self.vocabulary, title=True)
 
     def find_members(self, measure: Measure | None) -> set[int] | None:
         """Return the residents who meet a measure; None if it says nothing, or cannot be asked."""
@@ -262,7 +262,7 @@ class Counter:
         return _("不在本次填报的范围内")
 
 
-def join_measures(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
+def build_cell_measure(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
     """Combine title, row and column into a cell's measure; labels override the title's conditions."""
     if row is None or column is None:
         return None

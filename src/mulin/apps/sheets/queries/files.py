@@ -11,7 +11,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.opening import REFUSALS, OpenForm
-from mulin.apps.sheets.queries.plan import Plan
+from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import SERIAL
 from mulin.core.refusals import Refusal
 from mulin.engines.workbook import (
@@ -39,10 +39,10 @@ class Download:
     data: bytes
 
 
-def write_plan(opened: OpenForm, plan: Plan) -> Filled:
+def write_filled_file(opened: OpenForm, plan: FillPlan) -> Filled:
     """Return the filled file; raise `Refusal` if it cannot be written or does not read back correctly."""
     try:
-        return _write(opened, plan)
+        return _fill_workbook_or_document(opened, plan)
     except ReadBackError as error:
         raise Refusal(_("填好后重新读了一遍，内容对不上，所以不能下载。请用 Excel 或 WPS 另存一份再上传。")) from error
     except CellRefusedError as error:
@@ -52,7 +52,7 @@ def write_plan(opened: OpenForm, plan: Plan) -> Filled:
         raise Refusal(str(REFUSALS[error.reason])) from error
 
 
-def _write(opened: OpenForm, plan: Plan) -> Filled:
+def _fill_workbook_or_document(opened: OpenForm, plan: FillPlan) -> Filled:
     blanks: dict[str, Any] = {
         slot.blank.key: plan.blanks[slot.key]
         for slot in opened.slots
@@ -77,7 +77,7 @@ def _write(opened: OpenForm, plan: Plan) -> Filled:
     return fill_sheet(opened.data, layout, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replacing)
 
 
-def pack(opened: OpenForm, filled: Filled, file_name: str) -> Download:
+def build_file_download(opened: OpenForm, filled: Filled, file_name: str) -> Download:
     """Wrap a filled file as a download; several copies of a protected form go into one ZIP archive."""
     ending = ".xlsx" if opened.form.sheet else ".docx"
     stem = PurePosixPath(file_name).stem or "form"

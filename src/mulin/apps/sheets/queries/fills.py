@@ -10,11 +10,11 @@ from django.db.models import Q
 
 from mulin.apps.sheets import sealing
 from mulin.apps.sheets.models import Fill
-from mulin.apps.sheets.queries.items import PURPOSE, sort_people
-from mulin.apps.sheets.queries.opening import OpenForm, read_file
-from mulin.apps.sheets.queries.plan import Plan
-from mulin.apps.sheets.queries.proposing import list_done_fills
-from mulin.apps.sheets.rules.setup import Mode, Setup
+from mulin.apps.sheets.queries.items import PURPOSE, sort_in_roll_order
+from mulin.apps.sheets.queries.opening import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.proposing import list_completed_fills
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
@@ -23,22 +23,22 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import catch_refusal
 
 OPEN_FOR = timedelta(days=1)
-LISTS = (Mode.PEOPLE, Mode.HOUSEHOLDS, Mode.MEMBERS)
+LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
 
 
-def open_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
+def open_stored_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
     """Open a fill's file; return None if it is another worker's, has expired, or the browser lacks the key."""
     if not gate.has_permission(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
         return None
     data = bytes(fill.file)
-    if not (data := sealing.unseal(data, secret) if fill.sealed and data else data):
+    if not (data := sealing.decrypt_upload(data, secret) if fill.sealed and data else data):
         return None
-    setup, answers = Setup.load(fill.setup), json.loads(fill.answers or "{}")
-    return OpenForm(data, read_file(data, setup, viewer), setup, fill.place, fill.day, viewer, now, answers)
+    setup, answers = FormSetup.load(fill.setup), json.loads(fill.answers or "{}")
+    return OpenForm(data, parse_form_file(data, setup, viewer), setup, fill.place, fill.day, viewer, now, answers)
 
 
 @dataclass(frozen=True)
-class Changes:
+class ListChanges:
     """The residents added and removed since the fill `last`, or else between the sheet and the selection."""
 
     new: list[Person]
@@ -46,12 +46,14 @@ class Changes:
     last: Fill | None = None
 
 
-def list_reported(fill: Fill, viewer: Viewer) -> list[Person]:
+def list_people_in_fill(fill: Fill, viewer: Viewer) -> list[Person]:
     """Return the residents on a fill's list whom the viewer may see."""
-    return sort_people(gate.filter_visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list"))
+    return sort_in_roll_order(
+        gate.filter_visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list")
+    )
 
 
-def compare_with_last(fill: Fill, opened: OpenForm, plan: Plan) -> Changes | None:
+def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> ListChanges | None:
     """Return the residents added to and removed from a list; None if there is nothing to compare with."""
     if opened.setup.mode not in LISTS or plan.refusal:
         return None
@@ -59,12 +61,12 @@ def compare_with_last(fill: Fill, opened: OpenForm, plan: Plan) -> Changes | Non
     if opened.has_rows:
         with catch_refusal():
             if selection := opened.selection:
-                chosen = dict.fromkeys(sort_people(selection.run(opened.viewer, opened.now).people))
+                chosen = dict.fromkeys(sort_in_roll_order(selection.run(opened.viewer, opened.now).people))
                 asked = {one for match in plan.matches if match.is_open for one in match.candidates}
                 new = [one for one in chosen if one not in now and one not in asked]
-                return Changes(new, [one for one in now if one not in chosen])
+                return ListChanges(new, [one for one in now if one not in chosen])
         return None
-    earlier = list_done_fills(fill.form, fill.place).exclude(pk=fill.pk)
+    earlier = list_completed_fills(fill.form, fill.place).exclude(pk=fill.pk)
     if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can tell a mark
         earlier = earlier.filter(made_by=opened.viewer.ref)
     # A second try on the same day is compared with what the first try was compared with.
@@ -74,7 +76,7 @@ def compare_with_last(fill: Fill, opened: OpenForm, plan: Plan) -> Changes | Non
     )
     if last is None:
         return None
-    before = dict.fromkeys(list_reported(last, opened.viewer))
+    before = dict.fromkeys(list_people_in_fill(last, opened.viewer))
     gone = [one for one in before if one not in now]
     log_person_access([one.uuid for one in gone], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
-    return Changes([one for one in now if one not in before], gone, last)
+    return ListChanges([one for one in now if one not in before], gone, last)

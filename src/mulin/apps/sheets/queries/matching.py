@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sheets.queries.opening import OpenForm
 from mulin.apps.sheets.rules.setup import FACT, Slot
-from mulin.apps.sheets.rules.spellings import fits_mask, is_masked, is_same_door
+from mulin.apps.sheets.rules.spellings import is_masked, is_same_address, matches_masked_text
 from mulin.core import gate
 from mulin.core.people import facts
 from mulin.core.people.identity_numbers import find_people_by_identity_numbers
@@ -58,19 +58,19 @@ class RowMatch:
         return bool(self.candidates) and not self.answered
 
 
-def read_text(row: Row, slot: Slot | None) -> str:
+def read_cell_text(row: Row, slot: Slot | None) -> str:
     """Return a row's value in a column as text."""
     value = row.values.get(slot.column.number) if slot and slot.column else None
     return "" if value is None else f"{value:f}" if isinstance(value, Decimal) else str(value).strip()
 
 
-def _read_number(text: str) -> str:
+def _parse_identity_number(text: str) -> str:
     with catch_refusal():
         return identity_numbers.parse_identity_number(text)
     return ""
 
 
-class _Roll:
+class _ResidentMatcher:
     """An index of a place's residents, with identity numbers and addresses loaded for likely matches."""
 
     def __init__(self, opened: OpenForm, names: Sequence[str], numbers: Sequence[str]) -> None:
@@ -79,7 +79,9 @@ class _Roll:
         self.by_name: dict[str, list[Person]] = defaultdict(list)
         for one in self.people.values():
             self.by_name[one.name_key].append(one)
-        self.by_number = find_people_by_identity_numbers(filter(None, map(_read_number, numbers)), viewer=opened.viewer)
+        self.by_number = find_people_by_identity_numbers(
+            filter(None, map(_parse_identity_number, numbers)), viewer=opened.viewer
+        )
         # Without a name, only the digits that a masked number shows can find anybody.
         nameless = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
         near = self.people.values() if nameless else {one for name in names for one in self.list_by_name(name)}
@@ -89,7 +91,7 @@ class _Roll:
 
     def list_by_name(self, name: str) -> list[Person]:
         if is_masked(name):
-            return [one for key, some in self.by_name.items() if fits_mask(name, key) for one in some]
+            return [one for key, some in self.by_name.items() if matches_masked_text(name, key) for one in some]
         return self.by_name.get(build_name_key(name), [])
 
     def get_fact_text(self, person: Person, key: str) -> str:
@@ -97,14 +99,14 @@ class _Roll:
 
     def find_candidates(self, name: str, written: str, door: str) -> tuple[list[Person], str]:
         """Return the residents a row may refer to and the reason for doubt, which is empty for a sure match."""
-        number, named = _read_number(written), self.list_by_name(name)
+        number, named = _parse_identity_number(written), self.list_by_name(name)
         holders = [self.people[pk] for pk in self.by_number.get(number, ()) if pk in self.people]
         if holders:
             sure = len(holders) == 1 and (not name or holders[0] in named)
             return (holders, "") if sure else (list(dict.fromkeys((*holders, *named))), "other-name")
         if is_masked(written):
             pool = named if name else self.people.values()
-            fitting = [one for one in pool if fits_mask(written, self.get_fact_text(one, "id_number"))]
+            fitting = [one for one in pool if matches_masked_text(written, self.get_fact_text(one, "id_number"))]
             return fitting or named, "masked"
         if written and not number:
             return named, "invalid"
@@ -118,7 +120,7 @@ class _Roll:
         possible = [one for one in named if not (has_number and self.get_fact_text(one, "id_number"))]
         if not possible:
             return named, "other-number"
-        there = [one for one in possible if door and is_same_door(door, self.get_fact_text(one, "address"))]
+        there = [one for one in possible if door and is_same_address(door, self.get_fact_text(one, "address"))]
         if len(there) == 1:
             return there, ""
         if len(named) > 1:
@@ -126,7 +128,7 @@ class _Roll:
         return named, "other-door" if door else "no-number" if has_number else ""
 
 
-def match_rows(opened: OpenForm) -> list[RowMatch]:
+def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
     """Match each row of a sheet to a resident, applying the worker's answers to ambiguous rows."""
     rows = opened.layout.rows if opened.layout else ()
     name, number, door = (
@@ -134,10 +136,10 @@ def match_rows(opened: OpenForm) -> list[RowMatch]:
         opened.find_column_by_source(FACT + "id_number"),
         opened.find_column_by_source(FACT + "address"),
     )
-    names, numbers = [read_text(row, name) for row in rows], [read_text(row, number) for row in rows]
-    roll, matches = _Roll(opened, names, numbers), []
+    names, numbers = [read_cell_text(row, name) for row in rows], [read_cell_text(row, number) for row in rows]
+    roll, matches = _ResidentMatcher(opened, names, numbers), []
     for row, called, written in zip(rows, names, numbers, strict=True):
-        people, reason = roll.find_candidates(called, written, read_text(row, door))
+        people, reason = roll.find_candidates(called, written, read_cell_text(row, door))
         match = RowMatch(
             row, identity_numbers.mask_identity_numbers_in_text(called), reason=reason if people else "absent"
         )

@@ -14,7 +14,7 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.rules.setup import Mode, Setup, Slot, list_slots
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode, Slot, list_form_slots
 from mulin.core import row_sources
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
@@ -23,7 +23,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.records.attachments import BadFile
 from mulin.engines.workbook import BadWorkbookError, Document, Layout, Workbook, read_form
 
-VERB = "people.edit"
+FILL_PERMISSION = "people.edit"
 MOBILE_DIGITS = 11
 REFUSALS = {
     "xls": gettext_lazy(
@@ -43,7 +43,7 @@ REFUSALS = {
 _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4,}\d{3}[\dXx]|1[3-9]\d{9})(?!\d)")
 
 
-def read_file(data: bytes, setup: Setup, viewer: Viewer) -> Layout | Document:
+def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
     headings = {facts.build_heading_key(one) for fact in facts.list_facts(viewer) for one in fact.headings}
     headings |= {
@@ -67,7 +67,7 @@ def has_identity_number(text: str) -> bool:
     return any(len(number) > MOBILE_DIGITS for number in _PERSONAL_NUMBER.findall(text))
 
 
-def may_hold_people(data: bytes, form: Layout | Document) -> bool:
+def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     """Return whether a file may name people: in rows, on another sheet, or by a number outside its examples."""
     allowed = " ".join(form.notes)
     if isinstance(form, Layout):
@@ -79,7 +79,7 @@ def may_hold_people(data: bytes, form: Layout | Document) -> bool:
         for blank in form.blanks
     ):
         return True
-    if form.sheet and _has_other_lists(data, form):
+    if form.sheet and _has_names_on_other_sheets(data, form):
         return True
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
@@ -88,7 +88,7 @@ def may_hold_people(data: bytes, form: Layout | Document) -> bool:
     return any(number not in allowed for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
 
-def _has_other_lists(data: bytes, form: Layout | Document) -> bool:
+def _has_names_on_other_sheets(data: bytes, form: Layout | Document) -> bool:
     """Return whether another worksheet, even a hidden one, has entries under a name heading."""
     for sheet in Workbook(data).sheets:
         names: set[int] = set()
@@ -106,7 +106,7 @@ class OpenForm:
 
     data: bytes
     form: Layout | Document
-    setup: Setup
+    setup: FormSetup
     place: Place
     day: date
     viewer: Viewer
@@ -116,7 +116,7 @@ class OpenForm:
     @cached_property
     def slots(self) -> list[Slot]:
         """Return the form's fillable slots: columns, labelled rows and blanks."""
-        return list_slots(self.form)
+        return list_form_slots(self.form)
 
     @property
     def layout(self) -> Layout | None:
@@ -125,7 +125,7 @@ class OpenForm:
 
     @property
     def came_filled(self) -> bool:
-        """Return whether the sheet arrived with people or figures, which `Setup.replace_rows` removes."""
+        """Return whether the sheet arrived with people or figures, which `FormSetup.replace_rows` removes."""
         if self.layout is None or self.layout.kind != "counts":
             return self.layout is not None and self.layout.kind == "rows"
         edge = max(self.layout.label_columns, default=0)
@@ -136,7 +136,7 @@ class OpenForm:
     def has_rows(self) -> bool:
         """Return whether the sheet arrived with rows that are to be matched and completed."""
         came_filled = self.layout is not None and self.layout.kind == "rows"
-        return came_filled and not self.setup.replace_rows and self.setup.mode not in {Mode.ONE, Mode.COUNTS}
+        return came_filled and not self.setup.replace_rows and self.setup.mode not in {RowMode.ONE, RowMode.COUNTS}
 
     @property
     def doubts(self) -> tuple[str, ...]:
@@ -152,7 +152,7 @@ class OpenForm:
     def source(self) -> row_sources.RowSource | None:
         """Return the source of the form's rows, if they are not residents and the viewer may use it."""
         found = (one for one in row_sources.list_row_sources(self.viewer) if one.name == self.setup.source)
-        return next(found, None) if self.setup.mode == Mode.SOURCE else None
+        return next(found, None) if self.setup.mode == RowMode.SOURCE else None
 
     def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""

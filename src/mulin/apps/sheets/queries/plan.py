@@ -8,15 +8,15 @@ from dataclasses import dataclass, field
 from datetime import date
 from uuid import UUID
 
-from mulin.apps.sheets.queries.counting import Figure
-from mulin.apps.sheets.queries.items import Item, list_withheld, name_fact
+from mulin.apps.sheets.queries.counting import CountCell
+from mulin.apps.sheets.queries.items import RowSubject, get_fact_word, list_withheld_slots
 from mulin.apps.sheets.queries.matching import RowMatch
 from mulin.apps.sheets.queries.opening import OpenForm
 from mulin.apps.sheets.rules import spellings
 from mulin.apps.sheets.rules.headings import DAY_PARTS
-from mulin.apps.sheets.rules.labels import find_band
+from mulin.apps.sheets.rules.labels import find_age_band
 from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot
-from mulin.apps.sheets.rules.spellings import NotRecorded, Spelt, Value, Word, Written
+from mulin.apps.sheets.rules.spellings import FormattedValue, NotRecorded, Value, Word, WrittenValue
 from mulin.core.people.facts import FactType, SelectionCount
 from mulin.core.records.days import to_local_date
 from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
@@ -26,45 +26,45 @@ HIDDEN_ON_WALLS = HIDDEN_ON_PAGES | {"address", "hukou_address", "door", "birth_
 
 
 @dataclass
-class Line:
+class PlannedRow:
     """A row to write, with cells keyed by slot. `row` is an existing row's number, or 0 for a new row."""
 
-    item: Item
-    cells: dict[str, Written] = field(default_factory=dict)
+    item: RowSubject
+    cells: dict[str, WrittenValue] = field(default_factory=dict)
     row: int = 0
-    figures: dict[str, Figure] = field(default_factory=dict)
+    figures: dict[str, CountCell] = field(default_factory=dict)
     part: int = 0  # of `Layout.parts`
 
 
 @dataclass(frozen=True)
-class Difference:
+class CellDifference:
     """A pre-filled cell that disagrees with the roll and is left unchanged."""
 
-    line: Line
+    line: PlannedRow
     slot: Slot
     theirs: object
     ours: object
 
 
 @dataclass
-class Plan:
+class FillPlan:
     """The values to write into a form, with the gaps and questions found while computing them.
 
     `refusal` says why nothing can be filled yet. `missing`, `unrecorded` and `codes` are keyed by slot.
     """
 
-    lines: list[Line] = field(default_factory=list)
-    blanks: dict[str, Written] = field(default_factory=dict)
+    lines: list[PlannedRow] = field(default_factory=list)
+    blanks: dict[str, WrittenValue] = field(default_factory=dict)
     refusal: str = ""
     who: str = ""
     count: SelectionCount | None = None
-    missing: defaultdict[str, list[Item]] = field(default_factory=lambda: defaultdict(list))
+    missing: defaultdict[str, list[RowSubject]] = field(default_factory=lambda: defaultdict(list))
     unrecorded: defaultdict[str, int] = field(default_factory=lambda: defaultdict(int))
-    codes: dict[tuple[str, str], Spelt] = field(default_factory=dict)
+    codes: dict[tuple[str, str], FormattedValue] = field(default_factory=dict)
     matches: list[RowMatch] = field(default_factory=list)
-    differences: list[Difference] = field(default_factory=list)
+    differences: list[CellDifference] = field(default_factory=list)
     not_found: list[tuple[int, str]] = field(default_factory=list)  # rows of a source that Mulin does not have
-    unplaced: list[Item] = field(default_factory=list)  # selected, but of no part of the list
+    unplaced: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
     readings: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
 
     @property
@@ -73,17 +73,17 @@ class Plan:
         return list(dict.fromkeys(one for line in self.lines for one in line.item.people))
 
     @property
-    def new_codes(self) -> dict[tuple[str, str], Spelt]:
+    def new_codes(self) -> dict[tuple[str, str], FormattedValue]:
         """Return the codes that were guessed and are not yet confirmed."""
         return {key: spelt for key, spelt in self.codes.items() if spelt.asks and spelt.value is not None}
 
 
-class Speller:
+class CellFormatter:
     """A formatter of values for one form's slots, which notes missing values and codes in the plan."""
 
-    def __init__(self, opened: OpenForm, plan: Plan) -> None:
+    def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
         self.opened, self.plan = opened, plan
-        self.notes, self.withheld = " ".join(opened.form.notes), list_withheld(opened)
+        self.notes, self.withheld = " ".join(opened.form.notes), list_withheld_slots(opened)
         self.nothing = (opened.layout.nothing if opened.layout else "") or None
         columns = opened.source.columns if opened.source else ()
         self.optional = {FACT + one.key for one in columns if one.optional}
@@ -93,20 +93,20 @@ class Speller:
         shared = Counter(fact for _slot, fact in tests)
         self.ticked = {slot.key for slot, fact in tests if shared[fact] > 1 and not slot.choices}
 
-    def get_constant_value(self, slot: Slot) -> Written:
+    def get_constant_value(self, slot: Slot) -> WrittenValue:
         """Return a slot's value that is the same for every row: typed text, today's date or the place name."""
         assignment = self.opened.setup.get(slot)
         if assignment.source == TYPED:
             boxes = slot.blank is not None and slot.blank.kind == "boxes"
-            return [assignment.text] if boxes else spellings.read_typed(assignment.text)
-        constants: dict[str, Written] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
+            return [assignment.text] if boxes else spellings.parse_typed_cell_value(assignment.text)
+        constants: dict[str, WrittenValue] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
         return constants.get(assignment.source)
 
-    def get_blank_values(self) -> dict[str, Written]:
+    def get_blank_values(self) -> dict[str, WrittenValue]:
         """Return the values for the blanks around a table, such as the filing date (填报日期)."""
         return {slot.key: self.get_constant_value(slot) for slot in self.opened.slots if slot.blank}
 
-    def format_slot_value(self, item: Item, slot: Slot, *, report: bool = True) -> Written:
+    def format_slot_value(self, item: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
         """Return a row subject's value as a slot wants it written; None leaves the cell empty."""
         assignment = self.opened.setup.get(slot)
         reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
@@ -114,9 +114,9 @@ class Speller:
             return self.get_constant_value(slot)
         value, fact = item.values.get(assignment.source), self.opened.catalogue.get(assignment.fact)
         if self.opened.setup.wall and assignment.fact in (self.private if self.opened.source else HIDDEN_ON_WALLS):
-            value = spellings.mask(assignment.fact, value)
+            value = spellings.mask_personal_value(assignment.fact, value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
-            value = find_band(value, slot.choices) or value
+            value = find_age_band(value, slot.choices) or value
         if isinstance(value, NotRecorded):
             return self.nothing
         if isinstance(value, bool) and slot.key in self.ticked:
@@ -126,8 +126,10 @@ class Speller:
         is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
-        title = name_fact(fact).label if fact and is_yes_no else ""
-        spelt = spellings.spell(_drop_label(value, slot), slot, assignment, title=title, notes=self.notes)
+        title = get_fact_word(fact).label if fact and is_yes_no else ""
+        spelt = spellings.format_value_for_slot(
+            _strip_printed_suffix(value, slot), slot, assignment, title=title, notes=self.notes
+        )
         if report:
             self._note_code_or_gap(item, slot, value, spelt, is_yes_no=is_yes_no)
         return spelt.value
@@ -135,7 +137,9 @@ class Speller:
     def _is_private_column(self, slot: Slot) -> bool:
         return self.opened.setup.get(slot).fact in self.private
 
-    def _note_code_or_gap(self, item: Item, slot: Slot, value: Value, spelt: Spelt, *, is_yes_no: bool) -> None:
+    def _note_code_or_gap(
+        self, item: RowSubject, slot: Slot, value: Value, spelt: FormattedValue, *, is_yes_no: bool
+    ) -> None:
         if spelt.word:
             self.plan.codes[slot.key, spelt.word] = spelt
         elif value is None and is_yes_no:
@@ -143,27 +147,27 @@ class Speller:
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional:
             self.plan.missing[slot.key].append(item)
 
-    def build_planned_row(self, item: Item, slots: Iterable[Slot], part: int = 0) -> Line:
+    def build_planned_row(self, item: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
         """Return a subject's row with a formatted value for each slot."""
-        return Line(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
+        return PlannedRow(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
 
     def mask_for_preview(self, slot: Slot, value: object) -> object:
         """Mask a value for the web page; identity and phone numbers appear in full only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         hidden = key in (self.private if self.opened.source else HIDDEN_ON_PAGES)
         if hidden and isinstance(value, str | date) and not spellings.is_masked(str(value)):
-            return spellings.mask(key, value)
+            return spellings.mask_personal_value(key, value)
         return mask_identity_numbers_in_text(value) if isinstance(value, str) else value
 
 
-def _pick_part_of_day(value: Value, heading: str) -> Written:
+def _pick_part_of_day(value: Value, heading: str) -> WrittenValue:
     """Return the year, month or day of a birthday. The wall has only the year, as a text."""
     if isinstance(value, date):
         return int(getattr(value, DAY_PARTS[heading]))
     return str(value).removesuffix("年") if heading == "年" else None
 
 
-def _drop_label(value: Value, slot: Slot) -> Value:
+def _strip_printed_suffix(value: Value, slot: Slot) -> Value:
     """Strip a place suffix that the form already prints: beside 社区, write 桂花新村社区 as 桂花新村."""
     if isinstance(value, Word) and slot.blank and slot.blank.heading in {"街道", "镇", "社区", "村"}:
         return Word(value.label.removesuffix(slot.blank.heading) or value.label)

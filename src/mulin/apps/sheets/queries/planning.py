@@ -8,13 +8,13 @@ from decimal import Decimal
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import counting, items, matching
-from mulin.apps.sheets.queries.items import Item
+from mulin.apps.sheets.queries.items import RowSubject
 from mulin.apps.sheets.queries.opening import OpenForm
-from mulin.apps.sheets.queries.plan import Difference, Line, Plan, Speller
-from mulin.apps.sheets.queries.proposing import propose_query
+from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, FillPlan, PlannedRow
+from mulin.apps.sheets.queries.proposing import propose_resident_query
 from mulin.apps.sheets.rules import spellings
-from mulin.apps.sheets.rules.labels import Measure, separate_bands
-from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, FACT, MARKS, TYPED, Mode, Slot, list_named_rows
+from mulin.apps.sheets.rules.labels import Measure, separate_age_bands
+from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, FACT, MARKS, TYPED, RowMode, Slot, list_named_rows
 from mulin.core import gate
 from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
@@ -24,51 +24,51 @@ from mulin.core.typed import parse_uuid
 from mulin.engines.workbook import Row
 
 
-def build_plan(opened: OpenForm, *, log: bool = False, reported: Sequence[Person] | None = None) -> Plan:
+def build_fill_plan(opened: OpenForm, *, log: bool = False, reported: Sequence[Person] | None = None) -> FillPlan:
     """Compute the values that a form would be filled with now.
 
     With `log`, access to everybody's sensitive values is logged. `reported` replaces the selection with
     the people that a community submitted.
     """
-    plan = Plan()
-    speller = Speller(opened, plan)
+    plan = FillPlan()
+    speller = CellFormatter(opened, plan)
     plan.blanks = speller.get_blank_values()
     with catch_refusal() as tried:
-        if opened.setup.mode == Mode.ONE:
-            _plan_one(speller, log=log)
-        elif opened.setup.mode == Mode.COUNTS:
-            _plan_counts(speller)
-        elif opened.setup.mode == Mode.SOURCE:
-            _plan_source(speller)
+        if opened.setup.mode == RowMode.ONE:
+            _plan_one_person_form(speller, log=log)
+        elif opened.setup.mode == RowMode.COUNTS:
+            _plan_count_table(speller)
+        elif opened.setup.mode == RowMode.SOURCE:
+            _plan_record_list(speller)
         elif opened.has_rows:
-            _plan_their_rows(speller, log=log)
+            _plan_prefilled_rows(speller, log=log)
         else:
-            _plan_list(speller, reported, log=log)
+            _plan_resident_list(speller, reported, log=log)
     plan.refusal = tried.why
     return plan
 
 
-def _list_columns(opened: OpenForm) -> list[Slot]:
+def _list_writable_columns(opened: OpenForm) -> list[Slot]:
     return [slot for slot in opened.slots if slot.column and slot.writable]
 
 
-def find_subject(opened: OpenForm) -> Person | None:
+def find_form_subject(opened: OpenForm) -> Person | None:
     """Return the resident that a one-person form is about, if chosen and visible to the viewer."""
     chosen = parse_uuid(opened.answers.get("person", ""))
     rows = Person.objects.filter(uuid__in=[chosen] if chosen else [], place_path__startswith=opened.place.path)
     return gate.filter_visible(rows, opened.viewer, "read").select_related("place").first()
 
 
-def _plan_one(speller: Speller, *, log: bool) -> None:
-    opened, person = speller.opened, find_subject(speller.opened)
+def _plan_one_person_form(speller: CellFormatter, *, log: bool) -> None:
+    opened, person = speller.opened, find_form_subject(speller.opened)
     if person is None:
         raise Refusal(_("请先选择给哪位居民填。"))
-    (item,) = items.load_people(opened, [person], log=log)
+    (item,) = items.load_person_rows(opened, [person], log=log)
     line = speller.build_planned_row(item, [slot for slot in opened.slots if slot.writable])
     speller.plan.lines, speller.plan.blanks, speller.plan.who = [line], line.cells, person.name
 
 
-def _plan_list(speller: Speller, reported: Sequence[Person] | None, *, log: bool) -> None:
+def _plan_resident_list(speller: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
     opened, plan, selection = speller.opened, speller.plan, speller.opened.selection
     if selection is None:
         raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
@@ -79,20 +79,20 @@ def _plan_list(speller: Speller, reported: Sequence[Person] | None, *, log: bool
         result = selection.run(opened.viewer, opened.now)
         people, plan.who = list(result.people), result.describe()
         plan.count = SelectionCount(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
-    columns = _list_columns(opened)
-    found = items.load_items(opened, people, log=log, whole=reported is not None)
+    columns = _list_writable_columns(opened)
+    found = items.load_row_subjects(opened, people, log=log, whole=reported is not None)
     placed = _share_out(opened, plan, found)
     plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placed]
 
 
-def _share_out(opened: OpenForm, plan: Plan, found: Sequence[Item]) -> list[tuple[int, Item]]:
+def _share_out(opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]) -> list[tuple[int, RowSubject]]:
     """Return the rows, each with its part of the list. Somebody who fits two parts stands in both."""
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
         return [(0, item) for item in found]
-    counter = counting.Counter(opened)
-    members = [counter.find_members(one) for one in separate_bands([counter.read_part(one.label) for one in parts])]
-    require(opened.setup.mode == Mode.PEOPLE and None not in members, _explain_parts(opened))
+    counter = counting.ResidentCounter(opened)
+    members = [counter.find_members(one) for one in separate_age_bands([counter.read_part(one.label) for one in parts])]
+    require(opened.setup.mode == RowMode.PEOPLE and None not in members, _explain_parts(opened))
     fits = [
         (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
         for item in found
@@ -106,10 +106,10 @@ def _explain_parts(opened: OpenForm) -> str:
     return said % {"parts": _("、").join(one.label for one in (opened.layout.parts if opened.layout else ()))}
 
 
-def _complete_row(speller: Speller, row: Row, item: Item, *, known: bool) -> None:
+def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *, known: bool) -> None:
     """Fill a row's empty cells and note differing ones; an unmatched row gets only the worker's answers."""
-    opened, line = speller.opened, Line(item, row=row.number)
-    for slot in _list_columns(opened):
+    opened, line = speller.opened, PlannedRow(item, row=row.number)
+    for slot in _list_writable_columns(opened):
         number, assignment = slot.column.number if slot.column else 0, opened.setup.get(slot)
         if number in row.open and assignment.source == BY_ROW:
             answer = opened.answers.get(f"cell:{row.number}:{number}")
@@ -119,65 +119,69 @@ def _complete_row(speller: Speller, row: Row, item: Item, *, known: bool) -> Non
         elif known and assignment.fact and (theirs := row.values.get(number)) not in {None, "", speller.nothing}:
             ours = speller.format_slot_value(item, slot, report=False)
             coded = slot.column.codes.get(str(ours), ours) if slot.column else ours
-            same = any(spellings.agrees(theirs, one, assignment.fact) for one in (ours, coded))
+            same = any(spellings.matches_roll_value(theirs, one, assignment.fact) for one in (ours, coded))
             if ours not in (None, speller.nothing) and not same:
-                speller.plan.differences.append(Difference(line, slot, theirs, ours))
+                speller.plan.differences.append(CellDifference(line, slot, theirs, ours))
     speller.plan.lines.append(line)
 
 
-def _plan_their_rows(speller: Speller, *, log: bool) -> None:
+def _plan_prefilled_rows(speller: CellFormatter, *, log: bool) -> None:
     opened, plan = speller.opened, speller.plan
     named = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     require(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
     rows, number = opened.layout.rows if opened.layout else (), opened.find_column_by_source(FACT + "id_number")
     require(
-        any(matching.read_text(row, slot) for row in rows for slot in (named, number)),
+        any(matching.read_cell_text(row, slot) for row in rows for slot in (named, number)),
         _(
             "表里的行已经印了内容，但没有姓名。请在“选人和日期”里勾选“去掉表里原有的名单或数字”，或者先删掉这些内容再上传。"
         ),
     )
-    plan.matches, plan.who = matching.match_rows(opened), _("表里已有的人，只补空格")
+    plan.matches, plan.who = matching.match_rows_to_residents(opened), _("表里已有的人，只补空格")
     here = list({one.person: None for one in plan.matches if one.person and one.reason != "left"})
-    found = dict(zip(here, items.load_people(opened, here, log=log), strict=True))
+    found = dict(zip(here, items.load_person_rows(opened, here, log=log), strict=True))
     for match in plan.matches:
         item = found.get(match.person) if match.person else None
-        unknown = items.link_person(match.person) if match.person else Item(match.name, "")
-        _complete_row(speller, match.row, item or unknown, known=item is not None)
+        unknown = items.build_person_subject(match.person) if match.person else RowSubject(match.name, "")
+        _complete_existing_row(speller, match.row, item or unknown, known=item is not None)
 
 
-def _plan_source(speller: Speller) -> None:
+def _plan_record_list(speller: CellFormatter) -> None:
     opened, plan, source = speller.opened, speller.plan, speller.opened.source
     if source is None:
         raise Refusal(_("您没有填这类表格的权限。"))
     if not opened.has_rows or opened.layout is None:
         require(not (opened.layout and opened.layout.parts), _explain_parts(opened))
-        span = {"what": source.title, "first": items.find_first_day(opened), "last": opened.day}
+        span = {"what": source.title, "first": items.get_period_start(opened), "last": opened.day}
         plan.who = _("%(what)s，%(first)s 至 %(last)s") % span
-        plan.lines = [speller.build_planned_row(item, _list_columns(opened)) for item in items.load_source_rows(opened)]
+        plan.lines = [
+            speller.build_planned_row(item, _list_writable_columns(opened)) for item in items.load_source_rows(opened)
+        ]
         return
     slot = opened.find_column_by_source(FACT + source.key)
     require(slot, _("表里已经有内容，但看不出哪一列是编号。请在“调整各列”里指定。"))
-    keys = [matching.read_text(row, slot) for row in opened.layout.rows]
+    keys = [matching.read_cell_text(row, slot) for row in opened.layout.rows]
     loaded = items.load_source_rows(opened, [key for key in keys if key])
-    found = {_simplify_key(item.values.get(FACT + source.key)): item for item in loaded}
+    found = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in loaded}
     plan.who = _("表里已有的编号，只补空格")
     for row, key in zip(opened.layout.rows, keys, strict=True):
-        item = found.get(_simplify_key(key))
+        item = found.get(_normalize_record_key(key))
         plan.not_found += [] if item else [(row.number, key)]
-        _complete_row(speller, row, item or Item(key, ""), known=item is not None)
+        _complete_existing_row(speller, row, item or RowSubject(key, ""), known=item is not None)
 
 
-def _simplify_key(key: object) -> str:
+def _normalize_record_key(key: object) -> str:
     return "".join(str(key).upper().split())
 
 
-def _plan_counts(speller: Speller) -> None:
-    opened, plan, counter = speller.opened, speller.plan, counting.Counter(speller.opened)
-    columns = [one for one in _list_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))]
+def _plan_count_table(speller: CellFormatter) -> None:
+    opened, plan, counter = speller.opened, speller.plan, counting.ResidentCounter(speller.opened)
+    columns = [
+        one for one in _list_writable_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))
+    ]
     rows = [slot for slot in opened.slots if slot.row]
     across, down = counter.parse_axis_measures(columns), counter.parse_axis_measures(rows)
     if opened.setup.query is None and counter.leans_on_title(across, down):
-        clear = propose_query(opened, opened.form.title, counting=True) is not None
+        clear = propose_resident_query(opened, opened.form.title, counting=True) is not None
         require(
             clear, _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。")
         )
@@ -187,7 +191,7 @@ def _plan_counts(speller: Speller) -> None:
         one.key: counter.describe_measure(read) for one, read in zip(columns + rows, across + down, strict=True)
     }
 
-    def count_line(line: Line, measure: Measure | None, label: str, row: Row | None = None) -> Line:
+    def count_line(line: PlannedRow, measure: Measure | None, label: str, row: Row | None = None) -> PlannedRow:
         for slot, other in zip(columns, across, strict=True):
             number = slot.column.number if slot.column else 0
             theirs = row.values.get(number) if row else None
@@ -195,17 +199,17 @@ def _plan_counts(speller: Speller) -> None:
                 continue
             # A cell labelled as the whole population is not narrowed by the title's conditions.
             added = Measure() if counting.EVERYBODY.search(label + slot.label) else title
-            figure = counter.count_cell(counting.join_measures(added, measure, other))
+            figure = counter.count_cell(counting.build_cell_measure(added, measure, other))
             if row is None or number in row.open or opened.setup.replace_rows:
                 line.figures[slot.key], line.cells[slot.key] = figure, figure.count.number if figure.count else None
             elif figure.count and figure.count.number != theirs:
-                linked = Line(Item(line.item.label, figure.count.url), row=line.row)
-                plan.differences.append(Difference(linked, slot, theirs, figure.count.number))
+                linked = PlannedRow(RowSubject(line.item.label, figure.count.url), row=line.row)
+                plan.differences.append(CellDifference(linked, slot, theirs, figure.count.number))
         return line
 
     if rows and opened.layout:
         for slot, measure, row in zip(rows, down, list_named_rows(opened.layout), strict=True):
-            line = count_line(Line(Item(slot.label, ""), row=slot.row), measure, slot.label, row)
+            line = count_line(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
             _add_typed_figures(speller, line, slot, row)
             plan.lines.append(line)
         return
@@ -220,16 +224,16 @@ def _plan_counts(speller: Speller) -> None:
     )
     top = find_subdistrict()
     for measure, community, grid in units:
-        item = Item(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
+        item = RowSubject(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
         item.values[FACT + "street"] = top.name if top else None
-        plan.lines.append(count_line(speller.build_planned_row(item, _list_columns(opened)), measure, ""))
+        plan.lines.append(count_line(speller.build_planned_row(item, _list_writable_columns(opened)), measure, ""))
 
 
-def _add_typed_figures(speller: Speller, line: Line, slot: Slot, row: Row) -> None:
+def _add_typed_figures(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
     """Write the values typed for a row, or for a column in the rows that concern this place."""
     elsewhere = any(figure.elsewhere for figure in line.figures.values())
     is_typed = speller.opened.setup.get(slot).source == TYPED
-    for column in _list_columns(speller.opened):
+    for column in _list_writable_columns(speller.opened):
         number = column.column.number if column.column else 0
         if (number in row.open or column.key in line.figures) and (is_typed or not elsewhere):
             typed = speller.get_constant_value(slot if is_typed else column)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.counting import HOUSEHOLDS, Counter
+from mulin.apps.sheets.queries.counting import HOUSEHOLDS, ResidentCounter
 from mulin.apps.sheets.queries.opening import OpenForm
 from mulin.apps.sheets.rules import setup as sources
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.setup import Mode, Slot
+from mulin.apps.sheets.rules.setup import RowMode, Slot
 from mulin.core.access.models import SavedView
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
@@ -21,7 +21,7 @@ _BANDS = ((None, 17), (18, 59), (60, None), (60, 69), (60, 79), (65, None), (70,
 _HARMLESS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parameters of the residents' list
 
 
-def list_saved_lists(viewer: Viewer) -> Choices:
+def list_saved_resident_lists(viewer: Viewer) -> Choices:
     """Return (query, name) of the viewer's saved resident lists, except those filtered on a non-fact."""
     rows = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
     found = []
@@ -34,8 +34,8 @@ def list_saved_lists(viewer: Viewer) -> Choices:
     return found
 
 
-def _list_counts(opened: OpenForm) -> Choices:
-    counter = Counter(opened)
+def _list_count_choices(opened: OpenForm) -> Choices:
+    counter = ResidentCounter(opened)
     flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
     others = [Condition("sex", (one.code,)) for one in opened.catalogue["sex"].choices]
     others += [Condition.between("age", *band) for band in _BANDS]
@@ -49,19 +49,25 @@ def _list_counts(opened: OpenForm) -> Choices:
         found.append((sources.COUNT + query.urlencode(), counter.describe_measure(measure)))
     for unit, community, grid in (*counter.list_area_rows(by_grid=False), *counter.list_area_rows(by_grid=True)):
         found.append((sources.COUNT + Selection(unit.conditions).to_query().urlencode(), f"{community} {grid}".strip()))
-    saved = ((query, _("我的名单：%(name)s") % {"name": name}) for query, name in list_saved_lists(opened.viewer))
+    saved = (
+        (query, _("我的名单：%(name)s") % {"name": name}) for query, name in list_saved_resident_lists(opened.viewer)
+    )
     return list({**dict(found), **{sources.COUNT + query: name for query, name in saved}}.items())
 
 
-def list_fact_sources(opened: OpenForm) -> Choices:
+def list_data_source_choices(opened: OpenForm) -> Choices:
     """Return the choices of data that the roll, or the form's row source, can supply."""
-    if opened.setup.mode == Mode.SOURCE:
+    if opened.setup.mode == RowMode.SOURCE:
         return [(sources.FACT + one.key, str(one.title)) for one in (opened.source.columns if opened.source else ())]
     known = opened.catalogue
-    if opened.setup.mode == Mode.COUNTS:
+    if opened.setup.mode == RowMode.COUNTS:
         areas = [(sources.FACT + key, str(known[key].label)) for key in ("street", "community", "grid") if key in known]
         named_rows = any(slot.row for slot in opened.slots)
-        return [(sources.AS_LABELLED, _("按表上的名称统计")), *([] if named_rows else areas), *_list_counts(opened)]
+        return [
+            (sources.AS_LABELLED, _("按表上的名称统计")),
+            *([] if named_rows else areas),
+            *_list_count_choices(opened),
+        ]
     found = [(sources.MARKS if key == "mark" else sources.FACT + key, str(fact.label)) for key, fact in known.items()]
     found += [
         (sources.OR_NO + key, _("%(fact)s（没有登记的写“否”）") % {"fact": fact.label})
@@ -74,16 +80,20 @@ def list_fact_sources(opened: OpenForm) -> Choices:
     return found
 
 
-def list_sources(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
+def list_slot_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
     """Return all choices for filling one slot: constants, serial numbers and data fields."""
     found = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
-    if slot.blank and opened.setup.mode != Mode.ONE:
+    if slot.blank and opened.setup.mode != RowMode.ONE:
         return [*found, (sources.PLACE, _("填报单位的名称")), (sources.TODAY, _("填表当天的日期"))]
     if not slot.row:
         found.append((sources.TODAY, _("填表当天的日期")))
     if slot.column:
         found.append((sources.SERIAL, _("序号")))
-    if slot.column and opened.setup.mode in {Mode.PEOPLE, Mode.MEMBERS, Mode.HOUSEHOLDS} and not opened.has_rows:
+    if (
+        slot.column
+        and opened.setup.mode in {RowMode.PEOPLE, RowMode.MEMBERS, RowMode.HOUSEHOLDS}
+        and not opened.has_rows
+    ):
         found.append((sources.HOUSEHOLD_SERIAL, _("户序号")))
     if opened.has_rows and slot.choices:
         found.append((sources.BY_ROW, _("逐行选择")))

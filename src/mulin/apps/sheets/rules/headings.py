@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 
-from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, SERIAL, Mode, Slot
+from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, SERIAL, RowMode, Slot
 from mulin.core.row_sources import RowSource
 
 FindFact = Callable[[str], str]  # the key of the fact that a heading names, or ""
@@ -43,7 +43,7 @@ _ASKS_OTHERWISE = re.compile("自评|[(（](?:天|工作日|小时)[)）]|结果
 _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 
-def names_another(slot: Slot) -> bool:
+def is_about_third_party(slot: Slot) -> bool:
     """Return whether a slot's headings or hint refer to somebody other than the row's resident."""
     aside = slot.hint if re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint) and "本人" not in slot.hint else ""
     if slot.blank and (slot.blank.line or "家庭成员" in "".join(slot.heads[:-1])):
@@ -51,25 +51,25 @@ def names_another(slot: Slot) -> bool:
     return _OTHERS.search("/".join((*slot.heads, aside))) is not None
 
 
-def _read_heading(slot: Slot, find: FindFact) -> str:
+def _infer_source_from_heading(slot: Slot, find: FindFact) -> str:
     """Return the source that a slot's own headings name, ignoring neighbouring columns."""
     *groups, heading = slot.heads or ("",)
     if _HOUSEHOLD_NUMBER.fullmatch(heading):
         return HOUSEHOLD_SERIAL
     if slot.column and slot.column.serial:
         return SERIAL
-    if names_another(slot):
+    if is_about_third_party(slot):
         return EMPTY
     if (
         _KINDS.fullmatch(heading)
         or find(heading) == "mark"
-        or (not find(heading) and any(_is_mark(find(one)) for one in slot.choices))
+        or (not find(heading) and any(_is_mark_key(find(one)) for one in slot.choices))
     ):
         return MARKS
-    return _read_fact(groups, heading, find)
+    return _infer_fact_source(groups, heading, find)
 
 
-def _read_fact(groups: Sequence[str], heading: str, find: FindFact) -> str:
+def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> str:
     if groups and (heading == "本人" or (heading in DAY_PARTS and find(groups[-1]) == "birth_date")):
         *groups, heading = groups  # 联系方式 / 本人, 出生 / 月
     heading = _IN_A_SENTENCE.get(heading, heading)
@@ -84,13 +84,13 @@ def _read_fact(groups: Sequence[str], heading: str, find: FindFact) -> str:
     return FACT + key if key else EMPTY
 
 
-def _is_mark(key: str) -> bool:
+def _is_mark_key(key: str) -> bool:
     return key.startswith("mark.")
 
 
-def propose_sources(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
+def propose_slot_sources(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
     """Propose a source for each slot. A plain 电话 after a third party's name is theirs and stays empty."""
-    read = {slot.key: _read_heading(slot, find) for slot in slots}
+    read = {slot.key: _infer_source_from_heading(slot, find) for slot in slots}
     own_name_follows = FACT + "name" in read.values()
     proposed: dict[str, str] = {}
     owner = ""  # of the plain headings that follow: "", "head" or "other"
@@ -99,43 +99,43 @@ def propose_sources(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
         key = source.removeprefix(FACT)
         if key == "name" and source not in proposed.values():
             owner, own_name_follows = "", False
-        elif key == "name" or (len(slot.heads) == 1 and not source and _is_a_name(slot)):
+        elif key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot)):
             owner, source = "other", EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else ""
-        elif key in PERSONAL and not _is_said_to_be_hers(slot):
+        elif key in PERSONAL and not _is_explicitly_about_subject(slot):
             if owner == "other" or (
                 key != "relation" and source in proposed.values() and key in {"phone", "id_number"}
             ):
                 source = EMPTY
             elif owner == "head" and key not in {"address", "relation"}:
                 source = HEAD + key
-        elif owner == "other" and not _BESIDE_A_NAME.fullmatch(heading) and not names_another(slot):
+        elif owner == "other" and not _BESIDE_A_NAME.fullmatch(heading) and not is_about_third_party(slot):
             owner = ""
         proposed[slot.key] = source if slot.writable else EMPTY
     return proposed
 
 
-def _is_a_name(slot: Slot) -> bool:
+def _is_third_party_name(slot: Slot) -> bool:
     """Return whether a heading names another person, whose details may follow under plain headings."""
     heading = slot.heads[-1]
     return heading.endswith("姓名") or (
-        names_another(slot) and not re.search("电话|手机|方式|号|址|签[字名]|意见", heading)
+        is_about_third_party(slot) and not re.search("电话|手机|方式|号|址|签[字名]|意见", heading)
     )
 
 
-def _is_said_to_be_hers(slot: Slot) -> bool:
+def _is_explicitly_about_subject(slot: Slot) -> bool:
     return any(_SUBJECTS.match(head) for head in slot.heads) or "本人" in slot.label + slot.hint
 
 
-def propose_mode(sources: Iterable[str], texts: str) -> Mode:
+def propose_list_mode(sources: Iterable[str], texts: str) -> RowMode:
     """Return whether a list has one row per person, per household or per household member."""
     used = set(sources)
     named, keys = FACT + "name" in used, {source.removeprefix(FACT) for source in used}
     if re.search("[一每]户(?:填写?)?一行", texts) or (not named and "head_name" in keys):
-        return Mode.HOUSEHOLDS
+        return RowMode.HOUSEHOLDS
     by_household = HOUSEHOLD_SERIAL in used or "同一户" in texts or ("head_name" in keys and "成员" in texts)
-    return Mode.MEMBERS if named and by_household else Mode.PEOPLE
+    return RowMode.MEMBERS if named and by_household else RowMode.PEOPLE
 
 
 def drop_unclear_marks(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[str, str]:
@@ -145,7 +145,7 @@ def drop_unclear_marks(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[
     return {key: EMPTY if key in unclear else source for key, source in proposed.items()}
 
 
-def propose_from_source(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
+def map_slots_to_source_columns(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
     """Propose a source for each slot of a sheet whose rows are records other than residents."""
     keys = {heading: column.key for column in source.columns for heading in column.headings}
     proposed = {}

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from mulin.apps.sheets.rules.setup import strip_dates
+from mulin.apps.sheets.rules.setup import strip_dates_from_title
 from mulin.core.people.facts import Condition, Fact, FactType
 from mulin.core.people.facts.criteria import parse_number_range
 from mulin.core.typed import normalize_input
@@ -65,7 +65,7 @@ class Measure:
         return Measure(tuple(dict.fromkeys((*self.conditions, *other.conditions))), households)
 
 
-def build_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
+def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
     """Return a mapping from words to the resident conditions they name, longest word first."""
     words: dict[str, Condition] = {}
     for fact in sorted(catalogue, key=lambda fact: fact.type == FactType.YES_NO):
@@ -82,7 +82,7 @@ def build_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
     return dict(sorted(words.items(), key=lambda item: -len(item[0])))
 
 
-def _read_age(text: str) -> tuple[Condition, int] | None:
+def _parse_age_range(text: str) -> tuple[Condition, int] | None:
     for pattern in _AGES:
         if found := pattern.match(text):
             ends = {name: int(one) for name, one in found.groupdict().items()}
@@ -92,7 +92,7 @@ def _read_age(text: str) -> tuple[Condition, int] | None:
     return None
 
 
-def read_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
+def parse_count_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
     """Parse a label into resident conditions; return None if any part is unknown, as 空巢 in 空巢老人."""
     text = re.sub(
         "[一二三四五六七八九十]+(?=周?岁|[-~至到])",
@@ -102,7 +102,7 @@ def read_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool =
     measure, age_words = Measure(), []
     while text:
         word = next((one for one in (*vocabulary, *_AGE_WORDS) if text.startswith(one)), "")
-        if age := _read_age(text):
+        if age := _parse_age_range(text):
             measure, length = measure.combine_with(Measure((age[0],))), age[1]
         elif word in _AGE_WORDS:
             age_words.append(word)
@@ -143,19 +143,19 @@ def list_asides(printed: str, heads: Sequence[str]) -> list[str]:
     return [one for one in texts if not _HARMLESS.fullmatch(one) and one not in normalize_input("".join(heads))]
 
 
-def read_title(
+def parse_title_conditions(
     title: str, vocabulary: Mapping[str, Condition], places: Iterable[str], *, counting: bool = False
 ) -> tuple[Condition, ...] | None:
     """Return whom a title lists, if that is clear. `places` are the names that may stand in it.
 
     A list needs a title that names somebody; a count table whose title names nobody counts everybody.
     """
-    text = strip_dates(title)
+    text = strip_dates_from_title(title)
     for name in sorted(places, key=len, reverse=True):
         text = text.replace(name, "")
     # The office that sends a form names itself first, and need not be a place that Mulin knows.
     for candidate in (text, re.sub("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)", "", text)):
-        if (measure := read_label(candidate, vocabulary, title=True)) and (measure.conditions or counting):
+        if (measure := parse_count_label(candidate, vocabulary, title=True)) and (measure.conditions or counting):
             return measure.conditions
     return (
         ()
@@ -166,7 +166,7 @@ def read_title(
     )
 
 
-def meets(condition: Condition, value: object) -> bool:
+def meets_condition(condition: Condition, value: object) -> bool:
     """Return whether a code or an age is among a condition's values."""
     span = parse_number_range(condition.values[0])
     if span is None or not isinstance(value, int):
@@ -174,14 +174,14 @@ def meets(condition: Condition, value: object) -> bool:
     return (span[0] or 0) <= value and (span[1] is None or value <= span[1])
 
 
-def find_band(age: int, choices: Sequence[str]) -> str | None:
+def find_age_band(age: int, choices: Sequence[str]) -> str | None:
     """Return the single age band among `choices` that contains an age, or None."""
-    bands = zip(choices, separate_bands([read_label(one, {}) for one in choices]), strict=True)
-    found = [choice for choice, band in bands if band and band.conditions and meets(band.conditions[0], age)]
+    bands = zip(choices, separate_age_bands([parse_count_label(one, {}) for one in choices]), strict=True)
+    found = [choice for choice, band in bands if band and band.conditions and meets_condition(band.conditions[0], age)]
     return found[0] if len(found) == 1 else None
 
 
-def separate_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
+def separate_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
     """Read 60-70岁 as 60 to 69 when another band starts at 70, so that nobody is counted twice."""
     spans = {one.values[0] for measure in measures if measure for one in measure.conditions if one.key == "age"}
     starts = {span.partition("..")[0] for span in spans}

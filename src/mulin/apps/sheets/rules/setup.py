@@ -16,8 +16,8 @@ from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
-class Mode(StrEnum):
-    """The meaning of one row in a form. For `SOURCE`, `Setup.source` names a source of `core.row_sources`."""
+class RowMode(StrEnum):
+    """The meaning of one row in a form. For `SOURCE`, `FormSetup.source` names a source of `core.row_sources`."""
 
     PEOPLE = "people"
     HOUSEHOLDS = "households"
@@ -72,7 +72,7 @@ class Slot:
 
 
 @dataclass(frozen=True)
-class Assignment:
+class SlotAssignment:
     """The source that fills a slot. `codes` maps roll values to confirmed codes; "" leaves a cell empty."""
 
     source: str = EMPTY
@@ -86,7 +86,7 @@ class Assignment:
 
 
 @dataclass(frozen=True)
-class Setup:
+class FormSetup:
     """All proposed or chosen settings for filling in one form.
 
     `query` is a selection of residents without place and date; it is None until somebody chooses one.
@@ -94,9 +94,9 @@ class Setup:
     a worker has reviewed the engine's doubts.
     """
 
-    mode: str = Mode.PEOPLE
+    mode: str = RowMode.PEOPLE
     source: str = ""
-    slots: Mapping[str, Assignment] = field(default_factory=dict)
+    slots: Mapping[str, SlotAssignment] = field(default_factory=dict)
     query: str | None = None
     wall: bool = False
     replace_rows: bool = False
@@ -109,36 +109,36 @@ class Setup:
     checked: bool = False
     first_day: str = ""
 
-    def get(self, slot: Slot) -> Assignment:
+    def get(self, slot: Slot) -> SlotAssignment:
         """Return a slot's assignment; an unassigned or read-only slot gets an empty one."""
-        return self.slots.get(slot.key, Assignment()) if slot.writable else Assignment()
+        return self.slots.get(slot.key, SlotAssignment()) if slot.writable else SlotAssignment()
 
     def dump(self) -> str:
         """Serialise the setup to JSON."""
         return json.dumps(asdict(self), ensure_ascii=False, sort_keys=True)
 
     @classmethod
-    def load(cls, text: str) -> Setup:
+    def load(cls, text: str) -> FormSetup:
         """Parse a setup from its stored JSON."""
         stored: dict[str, Any] = json.loads(text)
-        return cls(**{**stored, "slots": {key: Assignment(**one) for key, one in stored["slots"].items()}})
+        return cls(**{**stored, "slots": {key: SlotAssignment(**one) for key, one in stored["slots"].items()}})
 
-    def share(self) -> Setup:
+    def share(self) -> FormSetup:
         """Return the setup for other communities: without typed values, places, and 否 for unrecorded marks."""
         slots = {
-            key: Assignment(AS_LABELLED)
+            key: SlotAssignment(AS_LABELLED)
             if _LOCAL.search(one.source)
-            else Assignment(one.source.replace(OR_NO, FACT), "", one.codes)
+            else SlotAssignment(one.source.replace(OR_NO, FACT), "", one.codes)
             for key, one in self.slots.items()
         }
         return replace(self, slots=slots, query=None if _LOCAL.search(self.query or "") else self.query)
 
 
-def list_slots(form: Layout | Document) -> list[Slot]:
+def list_form_slots(form: Layout | Document) -> list[Slot]:
     """Return a form's columns, count table rows and blanks as slots; duplicate headings are numbered."""
     seen: Counter[str] = Counter()
     slots = []
-    for part in _list_parts(form):
+    for part in _generate_raw_slots(form):
         # Keys and labels are stored, and a row of people may have been taken for the heads.
         slot = replace(
             part, key=mask_identity_numbers_in_text(part.key), label=mask_identity_numbers_in_text(part.label)
@@ -153,7 +153,7 @@ def list_named_rows(form: Layout) -> list[Row]:
     return sorted((*form.rows, *form.total_rows), key=lambda row: row.number) if form.kind == "counts" else []
 
 
-def _list_parts(form: Layout | Document) -> Iterator[Slot]:
+def _generate_raw_slots(form: Layout | Document) -> Iterator[Slot]:
     if isinstance(form, Layout):
         for column in form.columns:
             if column.number not in form.label_columns and not (form.kind == "counts" and column.heading == "单位"):
@@ -166,16 +166,16 @@ def _list_parts(form: Layout | Document) -> Iterator[Slot]:
         yield Slot("blank:" + "/".join(blank.heads), blank.heads, " / ".join(blank.heads), blank=blank)
 
 
-def digest_headings(slots: Sequence[Slot]) -> str:
+def hash_form_headings(slots: Sequence[Slot]) -> str:
     """Return the hash that identifies a form: of its column headings in any order, else of its labels."""
     keys = [slot.key for slot in slots if slot.column] or [slot.key for slot in slots]
     return hashlib.sha256("\n".join(sorted(keys)).encode()).hexdigest()
 
 
-def strip_dates(title: str) -> str:
+def strip_dates_from_title(title: str) -> str:
     """Return a title without the dates and batch numbers that change from month to month.
 
-    >>> strip_dates("2026年7月 高龄津贴花名册（第三批）") == strip_dates("2026年6月份高龄津贴花名册（第2批）")
+    >>> strip_dates_from_title("2026年7月 高龄津贴花名册（第三批）") == strip_dates_from_title("2026年6月份高龄津贴花名册（第2批）")
     True
     """
     return _DATED.sub("", normalize_input(title))[:120]

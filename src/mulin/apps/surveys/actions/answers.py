@@ -17,15 +17,15 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.surveys.actions.running import need_state
-from mulin.apps.surveys.models import Counting, Invitation, Survey, SurveyAnswer, SurveyWords
+from mulin.apps.surveys.actions.running import require_survey_state
+from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer, SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import codes
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.models import Channel, Kind
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.models import Channel, VoiceKind
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.language import format_short_date
 from mulin.core.people.models import Person
@@ -35,13 +35,13 @@ from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
-BY_WORKER = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
-RECORD = "voice.record"
+STAFF_CHANNELS = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
+RECORD_PERMISSION = "voice.record"
 MOST_ADULTS = 20
 
 
 @dataclass(frozen=True)
-class Filled:
+class FilledForm:
     """A completed questionnaire: choices and free text by question, and details of the respondent.
 
     `adults` is asked where people are counted: the household members of the surveyed ages, including the
@@ -58,9 +58,9 @@ class Filled:
     reply: bool = False
 
 
-def _running(survey: Survey, door: str, now: datetime) -> None:
+def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None:
     """Refuse answers outside a survey's period, except paper forms typed in before it is closed."""
-    need_state(survey, Survey.State.OPEN)
+    require_survey_state(survey, Survey.State.OPEN)
     today = to_local_date(now)
     if today < survey.opens_on:
         raise Refusal(_("还没有开始，%(day)s起可以答。") % {"day": format_short_date(survey.opens_on)})
@@ -68,23 +68,23 @@ def _running(survey: Survey, door: str, now: datetime) -> None:
         said = _("调查已于%(day)s截止。截止以前记在纸上的，来源请选“纸质表”。") % {
             "day": format_short_date(survey.closes_on)
         }
-        require(door not in BY_WORKER, said)
+        require(door not in STAFF_CHANNELS, said)
         raise Refusal(_("这份问卷已经收齐了，谢谢您。想说的话可以到“说说心里话”，一样有人听。"))
 
 
-def _clean(survey: Survey, filled: Filled) -> tuple[rules.Values, dict[str, str]]:
+def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[rules.Values, dict[str, str]]:
     """Validate a completed form and return only the answers to questions that were actually shown."""
-    if filled.age not in rules.ages(survey.youngest, survey.oldest):
+    if filled.age not in rules.list_age_groups(survey.youngest, survey.oldest):
         raise Refusal(_("请选答的人多大年纪。"))
     if not 1 <= filled.adults <= MOST_ADULTS:
         raise Refusal(_("家里有几位，请写 1 到 %(n)s。") % {"n": MOST_ADULTS})
     values: rules.Values = {}
     words: dict[str, str] = {}
-    for asked in asking.questions(survey):
-        if not rules.shown(asked, values):
+    for asked in asking.list_survey_questions(survey):
+        if not rules.is_question_asked(asked, values):
             continue
         if asked.kind == rules.TEXT:
-            text = rules.words(filled.words.get(asked.key, ""))
+            text = rules.clean_free_text(filled.words.get(asked.key, ""))
             if text:
                 words[asked.key] = text
         elif filled.values.get(asked.key):
@@ -94,11 +94,11 @@ def _clean(survey: Survey, filled: Filled) -> tuple[rules.Values, dict[str, str]
     return values, words
 
 
-def _invitation(survey: Survey, code: str) -> Invitation:
+def _lock_invitation(survey: Survey, code: str) -> Invitation:
     """Lock and return the invitation that a typed code belongs to."""
     # Codes are stored only as MACs; trying the fallback keys keeps printed codes valid after a rotation.
     keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
-    macs = [codes.mac(code, key) for key in keys]
+    macs = [codes.compute_code_mac(code, key) for key in keys]
     found = Invitation.objects.select_for_update().filter(code_mac__in=macs).first() if code.strip() else None
     if found is None:
         raise Refusal(_("没有这个码。请对照纸上的八个字再看一遍；看不清可以打电话，我们帮您。"))
@@ -107,11 +107,11 @@ def _invitation(survey: Survey, code: str) -> Invitation:
     return found
 
 
-def answer(
+def record_survey_answer(
     *,
     number: str,
     code: str,
-    filled: Filled,
+    filled: FilledForm,
     door: str,
     by: Viewer,
     now: datetime,
@@ -132,10 +132,10 @@ def answer(
             return SurveyAnswer.objects.filter(uuid=earlier).first() if earlier else None
         public = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
         survey = next(iter(public), None)
-        if survey is None or (door in BY_WORKER and not by.can_somewhere(RECORD)):
+        if survey is None or (door in STAFF_CHANNELS and not by.can_somewhere(RECORD_PERMISSION)):
             raise Http404
-        _running(survey, door, now)
-        values, words = _clean(survey, filled)
+        _require_accepting_answers(survey, door, now)
+        values, words = _clean_answers(survey, filled)
         invitation = None
         if door == SurveyAnswer.Door.OPEN:
             if not survey.open_door:
@@ -144,11 +144,11 @@ def answer(
             if not path or not path.startswith(survey.place_path):
                 raise Refusal(_("请选您住在哪个社区。"))
         else:
-            invitation = _invitation(survey, code)
+            invitation = _lock_invitation(survey, code)
             path = invitation.place_path
-            if door in BY_WORKER and not by.can(RECORD, path):
+            if door in STAFF_CHANNELS and not by.can(RECORD_PERMISSION, path):
                 raise Http404
-            _make_room(invitation, proxy=proxy, instead=instead and door in BY_WORKER, now=now)
+            _supersede_earlier_answer(invitation, proxy=proxy, instead=instead and door in STAFF_CHANNELS, now=now)
         kept = SurveyAnswer.objects.create(
             survey=survey,
             invitation=invitation,
@@ -156,16 +156,16 @@ def answer(
             place_path=get_community_path(path),
             stratum=invitation.stratum if invitation else "",
             age=filled.age,
-            adults=filled.adults if survey.counting == Counting.PERSON else 1,
+            adults=filled.adults if survey.counting == CountingUnit.PERSON else 1,
             values=canon.dumps(values),
             person=person if survey.named else None,
             name=filled.name.strip()[:120] if survey.named else "",
             proxy=proxy,
-            by=by.ref if door in BY_WORKER else "",
+            by=by.ref if door in STAFF_CHANNELS else "",
             stack=stack,
             at=now,
         )
-        voice = _voice(survey, kept, words, by=by, now=now, key=key) if filled.reply and words else ""
+        voice = _record_text_as_voice(survey, kept, words, by=by, now=now, key=key) if filled.reply and words else ""
         SurveyWords.objects.bulk_create(
             SurveyWords(answer=kept, question=q, text=text, voice=voice) for q, text in words.items()
         )
@@ -176,22 +176,24 @@ def answer(
     return kept
 
 
-def _voice(survey: Survey, kept: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str) -> str:
+def _record_text_as_voice(
+    survey: Survey, kept: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str
+) -> str:
     """Record free-text answers as a voice, anonymous but for its receipt unless the survey asks for names."""
-    slip = intake.record(
+    slip = intake.record_voice(
         by=by if kept.by or survey.named else ANONYMOUS,
         now=now,
         words="\n".join(words.values()),
         channel=Channel.SURVEY,
         place=Place.objects.get(path=kept.place_path),
-        kind=Kind.NEED,
+        kind=VoiceKind.NEED,
         speaker=Speaker(person=kept.person, name="" if kept.person else kept.name),
-        key=slip_key(key),
+        key=build_receipt_token(key),
     )
     return slip.voice.thread.number
 
 
-def slip_key(key: str) -> str:
+def build_receipt_token(key: str) -> str:
     """Derive, from a survey form's token, the token for the receipt of its free-text voice."""
     return f"{key}-voice" if key else ""
 
@@ -200,7 +202,7 @@ class Answered(Refusal):
     """The refusal of a code that was already used; a worker may replace the answer on request."""
 
 
-def _make_room(invitation: Invitation, *, proxy: bool, instead: bool, now: datetime) -> None:
+def _supersede_earlier_answer(invitation: Invitation, *, proxy: bool, instead: bool, now: datetime) -> None:
     """Mark a proxy's answer, or one to be changed on request, as replaced; refuse any other repeat."""
     earlier = invitation.answers.filter(replaced_at__isnull=True).first()
     if earlier is None:
@@ -214,21 +216,27 @@ def _make_room(invitation: Invitation, *, proxy: bool, instead: bool, now: datet
     earlier.save(update_fields=["replaced_at"])
 
 
-def carry_on(*, pk: int, place: Place, speaker: Speaker, by: Viewer, now: datetime, key: str = "") -> Slip:
+def convert_comment_to_voice(
+    *, pk: int, place: Place, speaker: Speaker, by: Viewer, now: datetime, key: str = ""
+) -> Receipt:
     """Record a survey comment as a voice, after a worker obtained the respondent's agreement."""
     with transaction.atomic():
         row = SurveyWords.objects.select_for_update(of=("self",)).select_related("answer").filter(pk=pk).first()
-        if row is None or not by.can(RECORD, row.answer.place_path) or not by.can(RECORD, place.path):
+        if (
+            row is None
+            or not by.can(RECORD_PERMISSION, row.answer.place_path)
+            or not by.can(RECORD_PERMISSION, place.path)
+        ):
             raise Http404
         if row.voice:
             raise Refusal(_("这条留言已登记为诉求：%(number)s。") % {"number": row.voice})
-        slip = intake.record(
+        slip = intake.record_voice(
             by=by,
             now=now,
             words=row.text,
             channel=Channel.SURVEY,
             place=place,
-            kind=Kind.NEED,
+            kind=VoiceKind.NEED,
             speaker=speaker,
             heard_at=row.answer.at,
             key=key,

@@ -11,8 +11,8 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.actions.running import RUN
-from mulin.apps.surveys.models import Counting, PopulationFigure
+from mulin.apps.surveys.actions.running import RUN_SURVEY_PERMISSION
+from mulin.apps.surveys.models import CountingUnit, PopulationFigure
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_communities
@@ -22,32 +22,32 @@ PARTS = 3
 HOUSEHOLDS = "户"
 
 
-def set_figures(
+def set_population_figures(
     *, within: str, rows: str, starts_on: date, source: str, by: Viewer, now: datetime
 ) -> list[PopulationFigure]:
     """Store communities' population figures valid from a day; nothing is stored unless every line is valid.
 
     A line names a community, an age group (people) or 户 (households), and how many.
     """
-    if not by.can(RUN, within):
+    if not by.can(RUN_SURVEY_PERMISSION, within):
         raise Http404
     if not source.strip():
         raise Refusal(_("请写明从哪里来的数。"))
     paths = {place.code: place.path for place in list_communities().filter(path__startswith=within)}
-    ages = rules.ages(0, 120)
+    ages = rules.list_age_groups(0, 120)
     found: dict[tuple[str, str], PopulationFigure] = {}
     for number, line in enumerate(rows.splitlines(), 1):
         parts = line.replace("\t", " ").replace(",", " ").replace("，", " ").split()
         if not parts:
             continue
-        count = rules.whole(parts[2]) if len(parts) == PARTS else None
+        count = rules.parse_natural_number(parts[2]) if len(parts) == PARTS else None
         if count is None or parts[0].upper() not in paths or parts[1] not in {*ages, HOUSEHOLDS}:
             raise Refusal(_("第 %(n)s 行看不懂：%(line)s") % {"n": number, "line": line.strip()[:40]})
         path = paths[parts[0].upper()]
         homes = parts[1] == HOUSEHOLDS
         found[path, parts[1]] = PopulationFigure(
             place_path=path,
-            counting=Counting.HOUSEHOLD if homes else Counting.PERSON,
+            counting=CountingUnit.HOUSEHOLD if homes else CountingUnit.PERSON,
             age="" if homes else parts[1],
             count=count,
             starts_on=starts_on,

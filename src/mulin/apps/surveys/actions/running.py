@@ -17,7 +17,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.surveys.models import Counting, Invitation, Survey, SurveyAnswer
+from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
@@ -29,13 +29,13 @@ from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require
 
-RUN = "survey.run"
+RUN_SURVEY_PERMISSION = "survey.run"
 KIND = "survey"
-LONGEST_DAYS = 366
+MAX_SURVEY_DAYS = 366
 
 
 @dataclass(frozen=True)
-class Plan:
+class SurveyPlan:
     """The settings of a survey that are fixed before it opens: subject, place, dates and respondents."""
 
     title: str
@@ -45,12 +45,12 @@ class Plan:
     closes_on: date
     youngest: int = 18
     oldest: int = 120
-    counting: str = Counting.HOUSEHOLD
+    counting: str = CountingUnit.HOUSEHOLD
     named: bool = False
     open_door: bool = False
 
 
-def take(number: str, by: Viewer, *, verb: str = RUN) -> Survey:
+def lock_survey(number: str, by: Viewer, *, verb: str = RUN_SURVEY_PERMISSION) -> Survey:
     """Lock and return a survey by its number, raising 404 unless the viewer has the permission."""
     survey = lock_row(Survey, "thread", "place", thread__number=number)
     if survey is None or not by.can(verb, survey.place_path):
@@ -58,36 +58,36 @@ def take(number: str, by: Viewer, *, verb: str = RUN) -> Survey:
     return survey
 
 
-def need_state(survey: Survey, *states: str) -> None:
+def require_survey_state(survey: Survey, *states: str) -> None:
     """Refuse unless a survey is in one of the given states."""
     if survey.state not in states:
         raise Refusal(_("这份问卷现在是“%(state)s”，不能这样做。") % {"state": survey.get_state_display()})
 
 
-def need_own_words(survey: Survey) -> None:
+def require_editable_questions(survey: Survey) -> None:
     """Refuse to edit the yearly survey's questions, which are fixed so that years can be compared."""
     require(not survey.yearly, _("一年一问的题目是定好的，一个字也不能改，才能一年一年比。想问别的，请另开一份问卷。"))
 
 
-def check(plan: Plan) -> None:
+def require_valid_survey_plan(plan: SurveyPlan) -> None:
     """Refuse a survey plan without title or purpose, or with invalid dates, ages or counting unit."""
     if not plan.title.strip() or not plan.purpose.strip():
         raise Refusal(_("请填写标题和调查目的。"))
     if not plan.opens_on <= plan.closes_on:
         raise Refusal(_("截止的日子不能早于开始的日子。"))
-    if (plan.closes_on - plan.opens_on).days > LONGEST_DAYS:
+    if (plan.closes_on - plan.opens_on).days > MAX_SURVEY_DAYS:
         raise Refusal(_("一份问卷最多问一年。"))
-    if not rules.ages(plan.youngest, plan.oldest) or plan.youngest > plan.oldest:
+    if not rules.list_age_groups(plan.youngest, plan.oldest) or plan.youngest > plan.oldest:
         raise Refusal(_("请核对多大年纪的人可以答。"))
-    if plan.counting not in Counting.values:
+    if plan.counting not in CountingUnit.values:
         raise Refusal(_("请选择统计单位。"))
 
 
-def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
+def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "") -> Survey:
     """Create a draft survey with a register number that is not public yet."""
-    if not by.can(RUN, plan.place.path):
+    if not by.can(RUN_SURVEY_PERMISSION, plan.place.path):
         raise Http404
-    check(plan)
+    require_valid_survey_plan(plan)
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -121,35 +121,37 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
     return survey
 
 
-def store(survey: Survey, questions: list[Question]) -> None:
+def save_survey_questions(survey: Survey, questions: list[Question]) -> None:
     survey.questions = canon.dumps([one.plain() for one in questions])
     survey.save(update_fields=["questions"])
 
 
-def add_question(*, number: str, asked: Question, by: Viewer) -> Survey:
+def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
     """Append a question to a draft survey and assign its key."""
     with transaction.atomic():
-        survey = take(number, by)
-        need_state(survey, Survey.State.DRAFT)
-        need_own_words(survey)
-        before = asking.questions(survey)
-        rules.check(asked, before)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        require_editable_questions(survey)
+        before = asking.list_survey_questions(survey)
+        rules.require_valid_question(asked, before)
         last = max((int(one.key[1:]) for one in before), default=0)
-        store(survey, [*before, replace(asked, key=f"q{last + 1}")])
+        save_survey_questions(survey, [*before, replace(asked, key=f"q{last + 1}")])
     return survey
 
 
-def remove_question(*, number: str, question: str, by: Viewer) -> Survey:
+def remove_survey_question(*, number: str, question: str, by: Viewer) -> Survey:
     """Remove a question from a draft survey, with the questions conditional on it."""
     with transaction.atomic():
-        survey = take(number, by)
-        need_state(survey, Survey.State.DRAFT)
-        need_own_words(survey)
-        store(survey, [one for one in asking.questions(survey) if question not in {one.key, one.when}])
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        require_editable_questions(survey)
+        save_survey_questions(
+            survey, [one for one in asking.list_survey_questions(survey) if question not in {one.key, one.when}]
+        )
     return survey
 
 
-def digest(text: str) -> str:
+def compute_text_sha256(text: str) -> str:
     """Return the SHA-256 of a text, as register entries record it."""
     return hashlib.sha256(text.encode()).hexdigest()
 
@@ -157,9 +159,9 @@ def digest(text: str) -> str:
 def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Open a survey for answers, which fixes its questions."""
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.DRAFT)
-        questions = asking.questions(survey)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        questions = asking.list_survey_questions(survey)
         if not questions:
             raise Refusal(_("还没有题目。"))
         require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
@@ -169,15 +171,19 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
             raise Refusal(_("截止的日子已经过了，请先改日子。"))
         survey.state, survey.opened_at = Survey.State.OPEN, now
         survey.save(update_fields=["state", "opened_at"])
-        facts = {"questions": len(questions), "digest": digest(survey.questions), "closes": str(survey.closes_on)}
+        facts = {
+            "questions": len(questions),
+            "digest": compute_text_sha256(survey.questions),
+            "closes": str(survey.closes_on),
+        }
         writer.add_entry(survey.thread, "survey_opened", facts)
         writer.update_thread(survey.thread, state=survey.state, public=True, due=end_of_day(survey.closes_on))
     return survey
 
 
-def _end(survey: Survey, writer: RegisterWriter) -> None:
+def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
     """Mark a survey closed and record its response counts in the register."""
-    counted = asking.counts(survey)
+    counted = asking.count_survey_responses(survey)
     survey.state, survey.closed_at = Survey.State.CLOSED, writer.now
     survey.save(update_fields=["state", "closed_at"])
     facts: dict[str, Any] = {"answers": counted.by_door, "asked": counted.asked, "refused": counted.refused}
@@ -185,30 +191,30 @@ def _end(survey: Survey, writer: RegisterWriter) -> None:
     writer.update_thread(survey.thread, state=survey.state, due=None)
 
 
-def _untie(survey: Survey) -> None:
+def _unlink_answers_from_households(survey: Survey) -> None:
     """Destroy a survey's codes, its replaced answers and the links between answers and households."""
     SurveyAnswer.objects.filter(survey=survey, replaced_at__isnull=False).delete()
     SurveyAnswer.objects.filter(survey=survey).update(invitation=None)
     Invitation.objects.filter(survey=survey).update(salt="", code_mac=None)
 
 
-def close(*, number: str, by: Viewer, now: datetime) -> Survey:
+def close_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Close a survey; its codes and household links are destroyed once closing can no longer be undone."""
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.OPEN)
-        _end(survey, writer)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.OPEN)
+        _stop_collecting_answers(survey, writer)
     return survey
 
 
-def reopen(*, number: str, by: Viewer, now: datetime) -> Survey:
+def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Undo the closing of a survey: the codes work again and existing answers remain."""
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.CLOSED)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.CLOSED)
         way_back.require_undo_window(survey.closed_at, now)
         untied = survey.invitations.filter(code_mac=None).exists()
-        require(asking.reopens_until(survey, now) and not untied, _("码已经作废了，不能撤回。"))
+        require(asking.find_reopen_deadline(survey, now) and not untied, _("码已经作废了，不能撤回。"))
         survey.state, survey.closed_at = Survey.State.OPEN, None
         survey.save(update_fields=["state", "closed_at"])
         writer.add_entry(survey.thread, "survey_reopened", {})
@@ -216,18 +222,18 @@ def reopen(*, number: str, by: Viewer, now: datetime) -> Survey:
     return survey
 
 
-def make_final(*, number: str, by: Viewer, now: datetime) -> None:
+def finalize_survey_closing(*, number: str, by: Viewer, now: datetime) -> None:
     """Give up the option to reopen a closed survey, so that its results can be seen at once."""
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.CLOSED)
-        if asking.reopens_until(survey, now):
-            writer.add_entry(survey.thread, asking.FINAL, {})
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.CLOSED)
+        if asking.find_reopen_deadline(survey, now):
+            writer.add_entry(survey.thread, asking.FINALIZED_EVENT, {})
             writer.update_thread(survey.thread)
-        _untie(survey)
+        _unlink_answers_from_households(survey)
 
 
-def untie_due(*, now: datetime) -> None:
+def finalize_closed_surveys(*, now: datetime) -> None:
     """Destroy the codes and household links of all closed surveys whose undo period has passed."""
     coded = Invitation.objects.filter(survey=OuterRef("pk"), code_mac__isnull=False)
     due = Survey.objects.filter(Exists(coded), state=Survey.State.CLOSED, closed_at__lte=now - way_back.WINDOW)
@@ -235,19 +241,21 @@ def untie_due(*, now: datetime) -> None:
         with transaction.atomic():
             # The filter is evaluated again under the lock, in case the survey was reopened meanwhile.
             for survey in due.select_for_update().filter(pk=key):
-                _untie(survey)
+                _unlink_answers_from_households(survey)
 
 
-def publish(*, number: str, by: Viewer, now: datetime) -> Survey:
+def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Compute a survey's results, store them unchangeably and make them public."""
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.CLOSED)
-        _untie(survey)
-        results = asking.results(survey)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.CLOSED)
+        _unlink_answers_from_households(survey)
+        results = asking.compute_survey_results(survey)
         survey.results = canon.dumps(results)
         survey.state, survey.published_at = Survey.State.PUBLISHED, now
         survey.save(update_fields=["results", "state", "published_at"])
-        writer.add_entry(survey.thread, "survey_published", {"n": results["n"], "digest": digest(survey.results)})
+        writer.add_entry(
+            survey.thread, "survey_published", {"n": results["n"], "digest": compute_text_sha256(survey.results)}
+        )
         writer.update_thread(survey.thread, state=survey.state)
     return survey

@@ -11,7 +11,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.surveys.actions.running import digest, need_state, take
+from mulin.apps.surveys.actions.running import compute_text_sha256, lock_survey, require_survey_state
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.rules import codes
@@ -24,19 +24,19 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 from mulin.engines import sample
 
-MOST = 20_000
-FEWEST_YEARLY = 300  # households, or all there are
+MAX_SAMPLE_SIZE = 20_000
+MIN_YEARLY_SAMPLE = 300  # households, or all there are
 
 
-def announce(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now: datetime) -> Survey:
+def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now: datetime) -> Survey:
     """Record before the draw how a sample will be drawn: the seed, the stratum sizes and the list's hash."""
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
             raise Refusal(_("已经抽过了，名单不能再换。"))
-        frame = frames.frame(survey.place_path)
-        if not seed.strip() or not 1 <= total <= MOST:
+        frame = frames.build_sampling_frame(survey.place_path)
+        if not seed.strip() or not 1 <= total <= MAX_SAMPLE_SIZE:
             raise Refusal(_("请填写抽样口令和样本量。"))
         if not frame:
             raise Refusal(_("这里还没有登记住户，没有名单可抽。"))
@@ -44,41 +44,49 @@ def announce(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now
         if survey.yearly:
             # Whoever knows the day's code can see whom a seed draws, and could try another.
             require(not survey.seed, _("一年一问怎么抽只能公布一次，不能换一句话重抽。"))
-            least = min(FEWEST_YEARLY, sum(counts.values()))
+            least = min(MIN_YEARLY_SAMPLE, sum(counts.values()))
             require(total >= least, _("一年一问至少要抽 %(n)s 户。") % {"n": least})
         sizes = sample.equal(counts, total) if fixed else sample.proportional(counts, total)
         survey.seed, survey.seed_on, survey.sizes = seed.strip()[:120], to_local_date(now), canon.dumps(sizes)
-        survey.frame_last = frames.last()
+        survey.frame_last = frames.get_last_household_id()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
-        facts = {"seed": survey.seed, "sizes": sizes, "households": sum(counts.values()), "list": _list(frame)}
+        facts = {
+            "seed": survey.seed,
+            "sizes": sizes,
+            "households": sum(counts.values()),
+            "list": _hash_sampling_frame(frame),
+        }
         writer.add_entry(survey.thread, "survey_announced", facts)
     return survey
 
 
-def _list(frame: dict[str, list[str]]) -> str:
-    return digest(canon.dumps({stratum: sorted(homes) for stratum, homes in frame.items()}))
+def _hash_sampling_frame(frame: dict[str, list[str]]) -> str:
+    return compute_text_sha256(canon.dumps({stratum: sorted(homes) for stratum, homes in frame.items()}))
 
 
-def draw(*, number: str, by: Viewer, now: datetime) -> int:
+def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
     """Draw the announced sample of households and return its size.
 
     The seed is combined with the register's check code for the day of the announcement, which nobody knew
     then. Households registered after the announcement are not on the list.
     """
     with write_to_register(by=by, now=now) as writer:
-        survey = take(number, by)
-        need_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
             raise Refusal(_("已经抽过了，名单不能再换。"))
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
         day = Day.objects.filter(date=survey.seed_on).first()
-        frame, sizes = frames.frame(survey.place_path, last=survey.frame_last), frames.sizes(survey)
+        frame, sizes = (
+            frames.build_sampling_frame(survey.place_path, last=survey.frame_last),
+            frames.get_stratum_sample_sizes(survey),
+        )
         if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
             raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": format_short_date(survey.seed_on)})
         code = day.code if day else ""
         drawn = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
-        homes = frames.households([home for chosen in drawn.values() for home in chosen])
+        homes = frames.get_households_by_uuid([home for chosen in drawn.values() for home in chosen])
         rows = [
             Invitation(
                 survey=survey,
@@ -86,7 +94,7 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
                 place_path=homes[home][1],
                 stratum=stratum,
                 order=order,
-                **_fresh(),
+                **_generate_code_fields(),
             )
             for stratum, chosen in sorted(drawn.items())
             for order, home in enumerate(chosen, 1)
@@ -94,36 +102,41 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
         Invitation.objects.bulk_create(rows, batch_size=500)
         survey.frame = canon.dumps({stratum: len(members) for stratum, members in frame.items()})
         survey.save(update_fields=["frame"])
-        facts = {"code": code, "day": str(survey.seed_on), "drawn": len(rows), "list": _list(frame)}
+        facts = {"code": code, "day": str(survey.seed_on), "drawn": len(rows), "list": _hash_sampling_frame(frame)}
         writer.add_entry(survey.thread, "survey_drawn", facts)
     return len(rows)
 
 
-def ask_all(*, number: str, by: Viewer, now: datetime) -> int:
+def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
     """Invite every household and return how many; with nobody to pick, no check code is awaited."""
     with write_to_register(by=by, now=now):
-        total = max(1, frames.whole(take(number, by)))
-        announce(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)
-        return draw(number=number, by=by, now=now)
+        total = max(1, frames.count_eligible_households(lock_survey(number, by)))
+        announce_sampling_method(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)
+        return draw_survey_sample(number=number, by=by, now=now)
 
 
-def _fresh() -> dict[str, str]:
+def _generate_code_fields() -> dict[str, str]:
     salt = secrets.token_hex(16)
-    return {"salt": salt, "code_mac": codes.mac(codes.make(salt, settings.SECRET_KEY), settings.SECRET_KEY)}
+    return {
+        "salt": salt,
+        "code_mac": codes.compute_code_mac(
+            codes.derive_invitation_code(salt, settings.SECRET_KEY), settings.SECRET_KEY
+        ),
+    }
 
 
-def invite(*, number: str, place: Place, by: Viewer) -> tuple[Invitation, str]:
+def issue_counter_code(*, number: str, place: Place, by: Viewer) -> tuple[Invitation, str]:
     """Issue a survey code to somebody at the counter; such answers are counted apart from the sample."""
     with transaction.atomic():
         survey = Survey.objects.filter(thread__number=number).first()
         if survey is None or not place.path.startswith(survey.place_path) or not by.can("voice.record", place.path):
             raise Http404
-        need_state(survey, Survey.State.OPEN)
-        row = Invitation.objects.create(survey=survey, place_path=place.path, **_fresh())
-    return row, codes.make(row.salt, settings.SECRET_KEY)
+        require_survey_state(survey, Survey.State.OPEN)
+        row = Invitation.objects.create(survey=survey, place_path=place.path, **_generate_code_fields())
+    return row, codes.derive_invitation_code(row.salt, settings.SECRET_KEY)
 
 
-def visit(*, pk: int, outcome: str, by: Viewer, now: datetime) -> Invitation:
+def record_visit_outcome(*, pk: int, outcome: str, by: Viewer, now: datetime) -> Invitation:
     """Record the outcome of a visit to a sampled household; an existing answer is never overwritten."""
     with transaction.atomic():
         row = Invitation.objects.select_for_update().filter(pk=pk, survey__state=Survey.State.OPEN).first()

@@ -8,7 +8,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.actions import running
-from mulin.apps.surveys.models import Counting, Survey
+from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.rules import yearly
 from mulin.core.gate import Viewer
 from mulin.core.language import format_short_date
@@ -19,14 +19,14 @@ from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
-APART = timedelta(days=270)  # so that a result one dislikes cannot be asked again
-DAYS = timedelta(days=21)
+MIN_INTERVAL = timedelta(days=270)  # so that a result one dislikes cannot be asked again
+SURVEY_DURATION = timedelta(days=21)
 
 
-def begin(*, by: Viewer, now: datetime) -> Survey:
+def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
     """Create this year's survey as a draft, or return the one that is in preparation or running."""
     place, today = find_subdistrict(), to_local_date(now)
-    if place is None or not by.can(running.RUN, place.path):
+    if place is None or not by.can(running.RUN_SURVEY_PERMISSION, place.path):
         raise Http404
     with write_to_register(by=by, now=now):
         # Lock the sub-district's row, so that two requests cannot both create this year's survey.
@@ -34,13 +34,15 @@ def begin(*, by: Viewer, now: datetime) -> Survey:
         last = Survey.objects.filter(yearly__gt=0).order_by("pk").last()
         if last and (last.opened_at is None or (last.state == Survey.State.OPEN and today <= last.closes_on)):
             return last
-        if last and last.opened_at and now < last.opened_at + APART:
-            day = format_short_date(to_local_date(last.opened_at + APART), today)
+        if last and last.opened_at and now < last.opened_at + MIN_INTERVAL:
+            day = format_short_date(to_local_date(last.opened_at + MIN_INTERVAL), today)
             raise Refusal(_("这份问卷一年问一次，%(day)s以后才能再问。") % {"day": day})
         first = today + timedelta(days=1)
-        plan = running.Plan(yearly.TITLE, yearly.PURPOSE, place, first, first + DAYS, counting=Counting.PERSON)
-        survey = running.make(plan=plan, by=by, now=now)
+        plan = running.SurveyPlan(
+            yearly.TITLE, yearly.PURPOSE, place, first, first + SURVEY_DURATION, counting=CountingUnit.PERSON
+        )
+        survey = running.create_survey(plan=plan, by=by, now=now)
         survey.yearly = yearly.EDITION
         survey.save(update_fields=["yearly"])
-        running.store(survey, list(yearly.QUESTIONS))
+        running.save_survey_questions(survey, list(yearly.QUESTIONS))
     return survey

@@ -11,9 +11,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.actions import changes, running
-from mulin.apps.surveys.actions.running import Plan
-from mulin.apps.surveys.desk.record import link_survey
-from mulin.apps.surveys.forms import LaterForm, PlanForm, QuestionForm, WordingForm
+from mulin.apps.surveys.actions.running import SurveyPlan
+from mulin.apps.surveys.desk.record import build_survey_link
+from mulin.apps.surveys.forms import ExtendDeadlineForm, QuestionForm, SurveyPlanForm, TypoCorrectionForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.core.pages import Request
@@ -25,25 +25,25 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by = one.thread.number, request.viewer
     editable = one.state == Survey.State.DRAFT and not one.yearly
     key = request.POST.get("question") or request.GET.get("question", "")
-    asked = next((question for question in asking.questions(one) if question.key == key), None)
+    asked = next((question for question in asking.list_survey_questions(one) if question.key == key), None)
 
     def add(form: QuestionForm) -> str:
-        running.add_question(number=number, asked=form.question(), by=by)
-        return f"{link_survey(one).href}?do=add"
+        running.add_survey_question(number=number, asked=form.question(), by=by)
+        return f"{build_survey_link(one).href}?do=add"
 
-    def correct(form: WordingForm) -> None:
-        changes.correct_wording(number=number, question=key, texts=form.texts(), by=by, now=timezone.now())
+    def correct(form: TypoCorrectionForm) -> None:
+        changes.correct_question_typos(number=number, question=key, texts=form.texts(), by=by, now=timezone.now())
 
-    def build_wording_form(*sent: object) -> WordingForm:
+    def build_wording_form(*sent: object) -> TypoCorrectionForm:
         if asked is None:
             raise Http404
-        return WordingForm(*sent[:1], asked=asked)
+        return TypoCorrectionForm(*sent[:1], asked=asked)
 
     return {
         "add": Action(
             _("添加题目"),
             add,
-            partial(QuestionForm, before=asking.worded(one)),
+            partial(QuestionForm, before=asking.list_localized_questions(one)),
             offered=editable,
             success=_("已添加，可以继续添加下一题。"),
             button=_("保存题目"),
@@ -52,13 +52,13 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "earlier": Action(
             _("上移题目"),
-            lambda _form: changes.earlier(number=number, question=key, by=by),
+            lambda _form: changes.move_question_up(number=number, question=key, by=by),
             offered=editable and asked is not None,
             in_menu=False,
         ),
         "remove": Action(
             _("删除题目"),
-            lambda _form: running.remove_question(number=number, question=key, by=by),
+            lambda _form: running.remove_survey_question(number=number, question=key, by=by),
             offered=editable and asked is not None,
             note=_("删除“%(question)s”，以及要看这一题的答案才问的题目。") % {"question": asked.label} if asked else "",
             success=_("已删除。"),
@@ -77,25 +77,25 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
 
 def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by = one.thread.number, request.viewer
-    planned = {name: getattr(one, name) for name in changes.PLANNED} | {"place": one.place_path}
+    planned = {name: getattr(one, name) for name in changes.PLAN_FIELDS} | {"place": one.place_path}
 
     def replan(form: forms.Form) -> None:
-        plan = Plan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
-        changes.replan(number=number, plan=plan, by=by, now=timezone.now())
+        plan = SurveyPlan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
+        changes.update_survey_plan(number=number, plan=plan, by=by, now=timezone.now())
 
     return {
         "edit": Action(
             _("编辑问卷"),
             replan,
-            partial(PlanForm, places=Place.objects.filter(pk=one.place_id), initial=planned),
+            partial(SurveyPlanForm, places=Place.objects.filter(pk=one.place_id), initial=planned),
             offered=one.state == Survey.State.DRAFT,
             button=_("保存"),
             icon="pencil-line",
         ),
         "extend": Action(
             _("延长调查"),
-            lambda form: changes.extend(number=number, **form.cleaned_data, by=by, now=timezone.now()),
-            partial(LaterForm, initial={"closes_on": one.closes_on}),
+            lambda form: changes.extend_survey_deadline(number=number, **form.cleaned_data, by=by, now=timezone.now()),
+            partial(ExtendDeadlineForm, initial={"closes_on": one.closes_on}),
             offered=one.state == Survey.State.OPEN,
             note=_("新旧截止日期都记入公开台账。"),
             icon="calendar-days",
@@ -103,14 +103,14 @@ def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
     }
 
 
-def build_actions(request: Request, one: Survey) -> dict[str, Action]:
+def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
     """Build all actions of a survey's page; the caller has checked that the viewer runs the survey."""
     number, by, now = one.thread.number, request.viewer, timezone.now()
-    too_few = one.state != Survey.State.DRAFT and asking.counts(one).too_few
-    closed, can_reopen = one.state == Survey.State.CLOSED, bool(asking.reopens_until(one, now))
+    too_few = one.state != Survey.State.DRAFT and asking.count_survey_responses(one).too_few
+    closed, can_reopen = one.state == Survey.State.CLOSED, bool(asking.find_reopen_deadline(one, now))
 
     def make_final(_form: object) -> str:
-        running.make_final(number=number, by=by, now=now)
+        running.finalize_survey_closing(number=number, by=by, now=now)
         return reverse("surveys:preview", args=[number])
 
     return {
@@ -119,14 +119,14 @@ def build_actions(request: Request, one: Survey) -> dict[str, Action]:
         "open": Action(
             _("开始调查"),
             lambda _form: running.open_survey(number=number, by=by, now=now),
-            offered=one.state == Survey.State.DRAFT and bool(asking.questions(one)),
+            offered=one.state == Survey.State.DRAFT and bool(asking.list_survey_questions(one)),
             note=_("开始后问卷对外公开，不能撤回；题目不能再改，只能更正错别字。"),
             success=_("调查已开始。"),
             icon="send",
         ),
         "close": Action(
             _("结束回收"),
-            lambda _form: running.close(number=number, by=by, now=now),
+            lambda _form: running.close_survey(number=number, by=by, now=now),
             offered=one.state == Survey.State.OPEN,
             note=_("结束后不能再作答。十分钟内可以撤回；之后各户的码作废，答卷与住户不再对应。"),
             paper=_("各社区的纸质问卷"),
@@ -137,7 +137,7 @@ def build_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "back": Action(
             _("撤回，继续回收"),
-            lambda _form: running.reopen(number=number, by=by, now=now),
+            lambda _form: running.reopen_survey(number=number, by=by, now=now),
             offered=can_reopen,
             success=_("已撤回，继续回收。"),
             in_menu=False,
@@ -151,7 +151,7 @@ def build_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "publish": Action(
             _("公布结果"),
-            lambda _form: running.publish(number=number, by=by, now=now),
+            lambda _form: running.publish_survey_results(number=number, by=by, now=now),
             offered=closed and not can_reopen and not too_few,
             note=_("公布后人人可见，并记入公开台账，不能撤回。"),
             success=_("已公布。"),

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.actions import answers
-from mulin.apps.surveys.desk.record import get_survey, link_survey
+from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.actions.intake import Speaker
@@ -34,11 +34,11 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.action_pages import get_requested_action
 
-TITLE, CARRY = _("居民留言"), _("登记为诉求")
+TITLE, CONVERT_LABEL = _("居民留言"), _("登记为诉求")
 STATES = {"open": _("未登记"), "carried": _("已登记为诉求")}
 
 
-class ConsentForm(TokenForm):
+class CommentConsentForm(TokenForm):
     """The form in which a worker confirms that a comment's writer has consented."""
 
     agreed = forms.BooleanField(
@@ -46,18 +46,18 @@ class ConsentForm(TokenForm):
     )
 
 
-def _carry_on(request: Request, row: SurveyWords, form: forms.Form) -> None:
+def _submit_comment_as_voice(request: Request, row: SurveyWords, form: forms.Form) -> None:
     place = list_communities().filter(path=row.answer.place_path).first()
     if place is None:
         raise Http404
     speaker = Speaker(person=row.answer.person, name=row.answer.name)
-    slip = answers.carry_on(
+    slip = answers.convert_comment_to_voice(
         pk=row.pk, place=place, speaker=speaker, by=request.viewer, now=timezone.now(), key=form.cleaned_data["key"]
     )
     messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": slip.voice.thread.number})
 
 
-def _find_comment(request: Request, rows: QuerySet[SurveyWords]) -> SurveyWords:
+def _get_comment_or_404(request: Request, rows: QuerySet[SurveyWords]) -> SurveyWords:
     wanted = request.POST.get("words") or request.GET.get("words", "")
     row = rows.filter(pk=int(wanted)).first() if wanted.isascii() and wanted.isdecimal() and len(wanted) < 18 else None
     if row is None:
@@ -65,45 +65,47 @@ def _find_comment(request: Request, rows: QuerySet[SurveyWords]) -> SurveyWords:
     return row
 
 
-def _build_request_cell(row: SurveyWords) -> Cell:
+def _build_voice_link_cell(row: SurveyWords) -> Cell:
     if row.voice:
         return Cell(row.voice, reverse("voice:voice_desk", args=[row.voice]))
-    return Cell(CARRY, f"?do=carry&words={row.pk}", style="button")
+    return Cell(CONVERT_LABEL, f"?do=carry&words={row.pk}", style="button")
 
 
-def _filter_states(rows: QuerySet[SurveyWords], ticked: list[str]) -> QuerySet[SurveyWords]:
+def _filter_comments_by_state(rows: QuerySet[SurveyWords], ticked: list[str]) -> QuerySet[SurveyWords]:
     if set(ticked) == set(STATES):
         return rows
     return rows.filter(voice="") if "open" in ticked else rows.exclude(voice="")
 
 
 @declare_page_access(verb="voice.read", post=True)
-def list_comments(request: Request, number: str) -> HttpResponse:
+def list_survey_comments(request: Request, number: str) -> HttpResponse:
     """List a survey's comments or turn one into a voice; comments are private, so there is no export."""
-    one = get_survey(request, number)
-    rows = asking.words(request.viewer, one)
+    one = get_staff_survey_or_404(request, number)
+    rows = asking.list_readable_comments(request.viewer, one)
     if get_requested_action(request, "carry") == "carry":
-        row = _find_comment(request, rows)
+        row = _get_comment_or_404(request, rows)
         subject = ActionSubject(
             title=TITLE,
             url=request.path,
-            parent=link_survey(one),
+            parent=build_survey_link(one),
             facts="surveys/comment.html",
             context=lambda: {"comment": row},
         )
         note = _("登记后有编号和办理时限，进入待受理诉求；原话不公开。")
-        action = Action(CARRY, partial(_carry_on, request, row), ConsentForm, note=note, success="")
+        action = Action(
+            CONVERT_LABEL, partial(_submit_comment_as_voice, request, row), CommentConsentForm, note=note, success=""
+        )
         return serve_action(request, subject, action, "carry")
     listing = Listing(
         title=TITLE,
-        parent=link_survey(one),
+        parent=build_survey_link(one),
         rows=rows,
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, label in STATES.items())],
         filters=[
             SearchFilter(_("留言内容"), ["text"]),
-            ChoiceFilter("state", _("状态"), STATES.items(), apply=_filter_states),
+            ChoiceFilter("state", _("状态"), STATES.items(), apply=_filter_comments_by_state),
         ],
-        columns=[Column(_("留言内容"), "text"), Column(_("诉求"), _build_request_cell)],
+        columns=[Column(_("留言内容"), "text"), Column(_("诉求"), _build_voice_link_cell)],
         export=None,
         empty=_("暂无留言"),
     )

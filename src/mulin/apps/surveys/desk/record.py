@@ -29,14 +29,14 @@ OUTCOMES = {
 }
 
 
-def get_survey(request: Request, number: str, purpose: str = "desk") -> Survey:
+def get_staff_survey_or_404(request: Request, number: str, purpose: str = "desk") -> Survey:
     """Return the survey with a number, raising 404 unless the viewer works with it."""
     return gate.get_visible_or_404(
         Survey.objects.select_related("thread", "place"), request.viewer, purpose, thread__number=number
     )
 
 
-def link_survey(one: Survey) -> Link:
+def build_survey_link(one: Survey) -> Link:
     """Return the link to a survey's staff page."""
     return Link(
         translate_stored_text(one.title, NAMES.translate_name), reverse("surveys:desk", args=[one.thread.number])

@@ -15,9 +15,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.surveys.actions import population, sampling
-from mulin.apps.surveys.actions.running import RUN
-from mulin.apps.surveys.desk.record import get_survey, link_survey
-from mulin.apps.surveys.models import Counting, Survey
+from mulin.apps.surveys.actions.running import RUN_SURVEY_PERMISSION
+from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_or_404
+from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries import export
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import surveys as asking
@@ -31,7 +31,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 
-class DrawForm(forms.Form):
+class SamplingMethodForm(forms.Form):
     """The form for a sample's seed, size and allocation to strata."""
 
     seed = forms.CharField(
@@ -42,7 +42,7 @@ class DrawForm(forms.Form):
     total = WholeNumberField(
         label=gettext_lazy("样本量（户）"),
         min_value=1,
-        max_value=sampling.MOST,
+        max_value=sampling.MAX_SAMPLE_SIZE,
         help_text=gettext_lazy(
             "收回 100 份，结果上下差 10 个点左右；收回 400 份，差 5 个点左右。不是每户都会答，多抽一些"
         ),
@@ -50,7 +50,7 @@ class DrawForm(forms.Form):
     fixed = forms.BooleanField(label=gettext_lazy("各处等量抽取（不勾选则按户数分配）"), required=False)
 
 
-class FiguresForm(forms.Form):
+class PopulationFiguresForm(forms.Form):
     """The form for pasting known population figures."""
 
     rows = forms.CharField(
@@ -63,15 +63,15 @@ class FiguresForm(forms.Form):
     source = forms.CharField(label=gettext_lazy("数据来源"), max_length=200)
 
 
-def _known(survey: Survey) -> dict[str, Any]:
+def _build_population_table(survey: Survey) -> dict[str, Any]:
     """Tabulate the population figures used for weighting, by community and age group, with their sources."""
-    figures, places = asking.population(survey), {place.path: place for place in list_communities()}
+    figures, places = asking.list_population_figures(survey), {place.path: place for place in list_communities()}
     counts: dict[str, dict[str, int]] = {}
     for row in figures:
         counts.setdefault(row.place_path, {})[row.age] = row.count
     ages = sorted({row.age for row in figures})
     return {
-        "heads": ages if survey.counting == Counting.PERSON else [_("户数")],
+        "heads": ages if survey.counting == CountingUnit.PERSON else [_("户数")],
         "rows": [
             (places.get(path), path, [(age or _("户数"), found.get(age)) for age in ages])
             for path, found in counts.items()
@@ -80,7 +80,7 @@ def _known(survey: Survey) -> dict[str, Any]:
     }
 
 
-def _build_actions(request: Request, one: Survey) -> dict[str, Action]:
+def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by, now = one.thread.number, request.viewer, timezone.now()
     undrawn = not one.frame_counts and one.state in {Survey.State.DRAFT, Survey.State.OPEN}
 
@@ -92,55 +92,55 @@ def _build_actions(request: Request, one: Survey) -> dict[str, Action]:
     return {
         "announce": Action(
             _("重新公布抽样办法") if one.seed else _("公布抽样办法"),
-            lambda form: sampling.announce(number=number, **form.cleaned_data, by=by, now=now),
-            DrawForm,
+            lambda form: sampling.announce_sampling_method(number=number, **form.cleaned_data, by=by, now=now),
+            SamplingMethodForm,
             offered=undrawn and not (one.yearly and one.seed),
             note=_("抽样办法记入公开台账，次日才能抽样。"),
             success=_("已公布，请明天抽样。"),
         ),
         "draw": Action(
             _("按公布的办法抽样"),
-            partial(draw, sampling.draw),
+            partial(draw, sampling.draw_survey_sample),
             offered=undrawn and one.seed_on is not None and one.seed_on < to_local_date(now),
             note=_("名单抽出后不能更换。"),
             success="",
         ),
         "all": Action(
             _("调查全部住户"),
-            partial(draw, sampling.ask_all),
+            partial(draw, sampling.invite_all_households),
             offered=undrawn and not one.seed,
             note=_("不抽样，今天就能开始；名单确定后不能更换。"),
             success="",
         ),
         "figures": Action(
             _("录入人口数和户数"),
-            lambda form: population.set_figures(within=one.place_path, **form.cleaned_data, by=by, now=now),
-            FiguresForm,
+            lambda form: population.set_population_figures(within=one.place_path, **form.cleaned_data, by=by, now=now),
+            PopulationFiguresForm,
             note=_("答卷按这些数加权，数据来源随结果公布。"),
             button=_("保存"),
         ),
     }
 
 
-@declare_page_access(verb=RUN, post=True)
-def sample(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
+def show_survey_sample(request: Request, number: str) -> HttpResponse:
     """Show the state of a survey's sample, or serve one of the sampling actions."""
-    one = get_survey(request, number)
-    gate.require_permission(request.viewer, RUN, one)
-    actions = _build_actions(request, one)
+    one = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
+    actions = _build_sampling_actions(request, one)
     record = Record(
         title=_("抽样"),
         url=request.path,
-        parent=link_survey(one),
+        parent=build_survey_link(one),
         template="surveys/sample.html",
         facts="surveys/sample_facts.html",
         context=lambda: {
             "survey": one,
-            "sizes": sum(frames.sizes(one).values()),
+            "sizes": sum(frames.get_stratum_sample_sizes(one).values()),
             "sealed": actions["draw"].offered,
-            "whole": frames.whole(one),
-            "known": _known(one),
-            "people": one.counting == Counting.PERSON,
+            "whole": frames.count_eligible_households(one),
+            "known": _build_population_table(one),
+            "people": one.counting == CountingUnit.PERSON,
         },
         default_post=request.POST.get("what") or ("announce" if "seed" in request.POST else "figures"),
     )
@@ -150,17 +150,17 @@ def sample(request: Request, number: str) -> HttpResponse:
     )
 
 
-@declare_page_access(verb=RUN)
-def answers_file(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_SURVEY_PERMISSION)
+def download_results_csv(request: Request, number: str) -> HttpResponse:
     """Serve a survey's published results as CSV, without the figures that the page suppresses."""
-    one = get_survey(request, number, "export")
-    response = HttpResponse(build_csv(export.table(one)), content_type="text/csv; charset=utf-8")
+    one = get_staff_survey_or_404(request, number, "export")
+    response = HttpResponse(build_csv(export.build_results_csv_rows(one)), content_type="text/csv; charset=utf-8")
     return mark_as_download(response, f"{one.thread.number}.csv", discloses=NOBODY)
 
 
-@declare_page_access(verb=RUN)
-def codebook(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_SURVEY_PERMISSION)
+def download_results_codebook(request: Request, number: str) -> HttpResponse:
     """Serve the codebook that explains the columns of a survey's CSV."""
-    one = get_survey(request, number, "export")
-    response = HttpResponse(export.codebook(one), content_type="text/markdown; charset=utf-8")
+    one = get_staff_survey_or_404(request, number, "export")
+    response = HttpResponse(export.format_results_codebook(one), content_type="text/markdown; charset=utf-8")
     return mark_as_download(response, f"{one.thread.number}-codebook.md", discloses=NOBODY)

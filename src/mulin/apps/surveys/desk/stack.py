@@ -15,56 +15,60 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.answer_form import AnswerForm
-from mulin.apps.surveys.desk.record import get_survey
+from mulin.apps.surveys.desk.record import get_staff_survey_or_404
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.paper import written
+from mulin.apps.surveys.paper import parse_questionnaire_qr
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 ROWS = 30
-STILL_THERE = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
+STACK_RESUME_WINDOW = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
 
 
-def find_stack(viewer: Viewer, one: Survey) -> uuid.UUID | None:
+def find_recent_paper_stack(viewer: Viewer, one: Survey) -> uuid.UUID | None:
     """Return the id of the stack of paper questionnaires that the viewer was recently entering, or None."""
-    last = asking.stack_going(viewer, one, since=timezone.now() - STILL_THERE)
+    last = asking.find_latest_stack_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
     return last.stack if last else None
 
 
-def stack_of_form(request: Request, text: str) -> HttpResponse | None:
+def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse | None:
     """Redirect a scanned questionnaire to the current stack's entry page, with its code filled in."""
-    number, code = written(text)
+    number, code = parse_questionnaire_qr(text)
     if not number:
         return None
-    viewer, one = request.viewer, get_survey(request, number)
-    at = reverse("surveys:stack", kwargs={"number": number, "stack": find_stack(viewer, one) or uuid.uuid4()})
+    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    at = reverse(
+        "surveys:stack", kwargs={"number": number, "stack": find_recent_paper_stack(viewer, one) or uuid.uuid4()}
+    )
     return redirect(f"{at}#{code}")
 
 
 @declare_page_access(verb="voice.record", post=True)
-def new_stack(request: Request, number: str) -> HttpResponse:
+def start_paper_stack(request: Request, number: str) -> HttpResponse:
     """Start a new stack of paper questionnaires to type in."""
-    one = get_survey(request, number)
+    one = get_staff_survey_or_404(request, number)
     if request.method == "POST":
         return redirect("surveys:stack", number=one.thread.number, stack=uuid.uuid4())
     return redirect("surveys:desk", number=one.thread.number)
 
 
 @declare_page_access(verb="voice.record", post=True)
-def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
+def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
-    viewer, one = request.viewer, get_survey(request, number)
-    rows = asking.stack_of(viewer, one, stack)
+    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    rows = asking.list_stack_answers(viewer, one, stack)
     last = rows.first()
     initial = {"door": last.door if last else "paper"}
-    form = AnswerForm(request.POST or None, survey=one, questions=asking.worded(one), typed=True, initial=initial)
+    form = AnswerForm(
+        request.POST or None, survey=one, questions=asking.list_localized_questions(one), typed=True, initial=initial
+    )
     if request.method == "POST":
         if form.is_valid():
             data = form.cleaned_data
             with refusal_as_form_error(form, "code") as tried:
-                kept = answers.answer(
+                kept = answers.record_survey_answer(
                     number=number,
                     code=data["code"],
                     filled=form.to_filled_form(),
@@ -78,7 +82,7 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
                     stack=stack,
                     key=data["key"],
                 )
-                voice = asking.voice_of(kept)
+                voice = asking.get_answer_voice_number(kept)
                 said = _("已保存。")
                 if voice:
                     said = _("已保存。留言已登记为诉求，编号 %(number)s；点编号可打印回执。") % {"number": voice}

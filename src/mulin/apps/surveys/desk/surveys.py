@@ -16,19 +16,19 @@ from django.utils.translation import gettext_lazy, ngettext, pgettext_lazy
 
 from mulin import canon
 from mulin.apps.surveys.actions import running, yearly
-from mulin.apps.surveys.actions.running import RUN, Plan
-from mulin.apps.surveys.desk.changes import build_actions
-from mulin.apps.surveys.desk.record import OUTCOMES, STATES, TITLE, get_survey, link_survey
-from mulin.apps.surveys.desk.stack import find_stack
-from mulin.apps.surveys.entry_text import TELL, tell
-from mulin.apps.surveys.forms import PlanForm, described
-from mulin.apps.surveys.models import Counting, Survey
+from mulin.apps.surveys.actions.running import RUN_SURVEY_PERMISSION, SurveyPlan
+from mulin.apps.surveys.desk.changes import build_survey_actions
+from mulin.apps.surveys.desk.record import OUTCOMES, STATES, TITLE, build_survey_link, get_staff_survey_or_404
+from mulin.apps.surveys.desk.stack import find_recent_paper_stack
+from mulin.apps.surveys.entry_text import ENTRY_TEXTS, describe_survey_entry
+from mulin.apps.surveys.forms import SurveyPlanForm, describe_survey_questions
+from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import surveys as asking
-from mulin.apps.surveys.queries.results import page_of
+from mulin.apps.surveys.queries.results import build_results_context
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.results import K
-from mulin.apps.surveys.table import survey_table
+from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
+from mulin.apps.surveys.table import build_survey_export_rows
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
@@ -57,30 +57,34 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-FIELDLESS = ("open", "close", "back", "final", "publish", "remove", "earlier")  # also served at do/<what>/
+ACTIONS_WITHOUT_FIELDS = ("open", "close", "back", "final", "publish", "remove", "earlier")  # also served at do/<what>/
 
 
-def _build_list_actions(viewer: Viewer) -> dict[str, Action]:
-    def begin(form: PlanForm) -> str:
+def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
+    def begin(form: SurveyPlanForm) -> str:
         data = dict(form.cleaned_data)
         key = data.pop("key")
-        return link_survey(running.make(plan=Plan(**data), by=viewer, now=timezone.now(), key=key)).href
+        return build_survey_link(
+            running.create_survey(plan=SurveyPlan(**data), by=viewer, now=timezone.now(), key=key)
+        ).href
 
     actions = {}
-    if any(grant.verb == RUN and grant.path.count("/") <= 1 for grant in viewer.grants):
+    if any(grant.verb == RUN_SURVEY_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants):
         actions["yearly"] = Action(
             _("准备一年一问"),
-            lambda _form: link_survey(yearly.begin(by=viewer, now=timezone.now())).href,
+            lambda _form: build_survey_link(yearly.prepare_yearly_survey(by=viewer, now=timezone.now())).href,
             note=_(
                 "认同、参与、尊重、幸福：题目是定好的，问全街道抽到的户。问完的下个月，结果自己登到“我们离得有多近”上。"
             ),
         )
-    if viewer.can_somewhere(RUN):
+    if viewer.can_somewhere(RUN_SURVEY_PERMISSION):
         actions["new"] = Action(
             _("新增问卷"),
             begin,
             partial(
-                PlanForm, places=list_permitted_places(viewer, RUN), initial={"opens_on": to_local_date(timezone.now())}
+                SurveyPlanForm,
+                places=list_permitted_places(viewer, RUN_SURVEY_PERMISSION),
+                initial={"opens_on": to_local_date(timezone.now())},
             ),
             note=_("先存为草稿，居民看不到。下一步添加题目。"),
             button=_("保存草稿"),
@@ -90,12 +94,12 @@ def _build_list_actions(viewer: Viewer) -> dict[str, Action]:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def survey_list(request: Request) -> HttpResponse:
+def list_staff_surveys(request: Request) -> HttpResponse:
     """List the surveys that the viewer works with, or create one."""
     returned = Count("answers", filter=Q(answers__replaced_at=None))
     listing = Listing(
         title=TITLE,
-        rows=asking.surveys(request.viewer, "desk").annotate(returned=returned),
+        rows=asking.list_visible_surveys(request.viewer, "desk").annotate(returned=returned),
         views=[ListTab(_("全部")), *(ListTab(str(cell.text), f"?state={code}") for code, cell in STATES.items())],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "thread__number"], storable=True),
@@ -105,7 +109,7 @@ def survey_list(request: Request) -> HttpResponse:
         columns=[
             Column(
                 pgettext_lazy("kind", "问卷"),
-                lambda row: Cell(link_survey(row).label, link_survey(row).href, row.thread.number),
+                lambda row: Cell(build_survey_link(row).label, build_survey_link(row).href, row.thread.number),
                 sort="title",
             ),
             Column(gettext_lazy("调查范围"), "place__title", sort="place_path"),
@@ -114,36 +118,39 @@ def survey_list(request: Request) -> HttpResponse:
             Column(gettext_lazy("开始日期"), "opens_on", sort="opens_on"),
             Column(gettext_lazy("截止日期"), "closes_on", sort="closes_on"),
         ],
-        actions=_build_list_actions(request.viewer),
+        actions=_build_survey_list_actions(request.viewer),
         primary="new",
         default_post="yearly" if "yearly" in request.POST else "new",
-        export=Export(NOBODY, table=survey_table),
+        export=Export(NOBODY, table=build_survey_export_rows),
         empty=_("还没有问卷"),
     )
     return serve_list(request, listing)
 
 
-def _count_returns(one: Survey) -> dict[str, Any]:
+def _summarize_responses(one: Survey) -> dict[str, Any]:
     """Return a survey's response counts by stratum, and by age beside the expected counts."""
     names = {place.path: place.title for place in Place.objects.filter(kind__in=COMMUNITIES)}
     people: dict[str, int] = {}
-    for figure in asking.population(one):
+    for figure in asking.list_population_figures(one):
         people[figure.age] = people.get(figure.age, 0) + figure.count
-    answered, whole = asking.by_age(one), sum(people.values())
+    answered, whole = asking.count_answers_by_age(one), sum(people.values())
     total = sum(answered.values())
     ages = [
-        (rules.age_label(age), answered.get(age, 0), total * people.get(age, 0) // whole if whole else None)
-        for age in rules.ages(one.youngest, one.oldest)
+        (rules.format_age_group(age), answered.get(age, 0), total * people.get(age, 0) // whole if whole else None)
+        for age in rules.list_age_groups(one.youngest, one.oldest)
     ]
-    strata = [row | {"label": frames.stratum_label(row["stratum"], names)} for row in asking.by_stratum(one)]
+    strata = [
+        row | {"label": frames.format_stratum_label(row["stratum"], names)}
+        for row in asking.count_outcomes_by_stratum(one)
+    ]
     return {
         "strata": strata,
         "ages": ages,
-        "known": whole and one.counting == Counting.PERSON,
+        "known": whole and one.counting == CountingUnit.PERSON,
     }
 
 
-def _list_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
+def _list_progress_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
     """Return a survey's progress steps with their status; sampling is omitted if it closed without a sample."""
     begun, drawn = one.state != Survey.State.DRAFT, sum(one.frame_counts.values())
     over = one.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
@@ -167,30 +174,32 @@ def _list_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
     ]
 
 
-def _build_timeline(one: Survey) -> list[TimelineItem]:
-    told = [(line.at, *tell(line)) for line in load_thread_entries(one.thread) if line.verb in TELL]
+def _build_survey_timeline(one: Survey) -> list[TimelineItem]:
+    told = [
+        (line.at, *describe_survey_entry(line)) for line in load_thread_entries(one.thread) if line.verb in ENTRY_TEXTS
+    ]
     return [TimelineItem(at, title, text=text) for at, title, text in reversed(told)]
 
 
-def _build_record(request: Request, one: Survey) -> Record:
-    viewer, link = request.viewer, link_survey(one)
+def _build_survey_record(request: Request, one: Survey) -> Record:
+    viewer, link = request.viewer, build_survey_link(one)
 
     def build_context() -> dict[str, Any]:
-        questions, draft = asking.worded(one), one.state == Survey.State.DRAFT
+        questions, draft = asking.list_localized_questions(one), one.state == Survey.State.DRAFT
         return {
             "survey": one,
             "state": STATES[one.state],
-            "steps": _list_steps(one, len(questions)),
-            "questions": described(questions),
-            "history": _build_timeline(one),
-            "runs": viewer.can(RUN, one.place_path),
+            "steps": _list_progress_steps(one, len(questions)),
+            "questions": describe_survey_questions(questions),
+            "history": _build_survey_timeline(one),
+            "runs": viewer.can(RUN_SURVEY_PERMISSION, one.place_path),
             "draft": draft,
             "open": one.state == Survey.State.OPEN,
-            "going": find_stack(viewer, one) if one.state == Survey.State.OPEN else None,
-            "back_until": asking.reopens_until(one, timezone.now()),
+            "going": find_recent_paper_stack(viewer, one) if one.state == Survey.State.OPEN else None,
+            "back_until": asking.find_reopen_deadline(one, timezone.now()),
             "outcomes": OUTCOMES,
-            "least": K,
-            **({} if draft else {"counts": asking.counts(one), **_count_returns(one)}),
+            "least": MIN_CELL_SIZE,
+            **({} if draft else {"counts": asking.count_survey_responses(one), **_summarize_responses(one)}),
         }
 
     return Record(
@@ -206,7 +215,7 @@ def _build_record(request: Request, one: Survey) -> Record:
     )
 
 
-def _list_links(one: Survey, *, runs: bool) -> dict[str, Link]:
+def _build_survey_links(one: Survey, *, runs: bool) -> dict[str, Link]:
     state, published = one.state, one.state == Survey.State.PUBLISHED
     offered = {
         "sample": (runs and state in {Survey.State.DRAFT, Survey.State.OPEN}, _("抽样"), "list-checks"),
@@ -239,49 +248,49 @@ def _choose_next_step(one: Survey, actions: dict[str, Action], links: dict[str, 
 
 
 @declare_page_access(verb="voice.record", post=True)
-def survey(request: Request, number: str) -> HttpResponse:
+def show_survey_record(request: Request, number: str) -> HttpResponse:
     """Show a survey's staff page, or serve one of its actions."""
-    one = get_survey(request, number)
-    runs = request.viewer.can(RUN, one.place_path)
-    actions, links = build_actions(request, one) if runs else {}, _list_links(one, runs=runs)
+    one = get_staff_survey_or_404(request, number)
+    runs = request.viewer.can(RUN_SURVEY_PERMISSION, one.place_path)
+    actions, links = build_survey_actions(request, one) if runs else {}, _build_survey_links(one, runs=runs)
     next_step = _choose_next_step(one, actions, links)
-    return serve_record(request, _build_record(request, one), actions, next_step=next_step, links=links.values())
+    return serve_record(request, _build_survey_record(request, one), actions, next_step=next_step, links=links.values())
 
 
-@declare_page_access(verb=RUN, post=True)
-def act(request: Request, number: str, what: str) -> HttpResponse:
+@declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
+def serve_survey_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a survey's actions that have no form fields at their legacy URLs."""
-    one = get_survey(request, number)
-    gate.require_permission(request.viewer, RUN, one)
-    if what not in FIELDLESS:
+    one = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
+    if what not in ACTIONS_WITHOUT_FIELDS:
         raise Http404
     if request.method != "POST":
-        return redirect(f"{link_survey(one).href}?{urlencode({**request.GET.dict(), 'do': what})}")
-    return serve_action(request, _build_record(request, one), build_actions(request, one)[what])
+        return redirect(f"{build_survey_link(one).href}?{urlencode({**request.GET.dict(), 'do': what})}")
+    return serve_action(request, _build_survey_record(request, one), build_survey_actions(request, one)[what])
 
 
-@declare_page_access(verb=RUN, post=True)
-def change(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
+def edit_survey(request: Request, number: str) -> HttpResponse:
     """Edit a draft survey's plan, or an open survey's closing day or the wording of one question."""
-    one = get_survey(request, number)
-    gate.require_permission(request.viewer, RUN, one)
+    one = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
     question = request.POST.get("question") or request.GET.get("question")
     name = "edit" if one.state == Survey.State.DRAFT else "wording" if question else "extend"
-    action = build_actions(request, one)[name]
+    action = build_survey_actions(request, one)[name]
     return (
-        serve_action(request, _build_record(request, one), action)
+        serve_action(request, _build_survey_record(request, one), action)
         if action.offered
-        else redirect(link_survey(one).href)
+        else redirect(build_survey_link(one).href)
     )
 
 
-@declare_page_access(verb=RUN)
-def preview(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb=RUN_SURVEY_PERMISSION)
+def preview_survey_results(request: Request, number: str) -> HttpResponse:
     """Show a closed survey's results as they will be published, to those who run it."""
-    one = get_survey(request, number)
-    gate.require_permission(request.viewer, RUN, one)
-    if one.state == Survey.State.CLOSED and not asking.reopens_until(one, timezone.now()):
+    one = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
+    if one.state == Survey.State.CLOSED and not asking.find_reopen_deadline(one, timezone.now()):
         with refusal_as_message(request):
-            one.results = canon.dumps(asking.results(one))  # not saved
-            return render(request, "surveys/preview.html", {"survey": one, **page_of(one)})
+            one.results = canon.dumps(asking.compute_survey_results(one))  # not saved
+            return render(request, "surveys/preview.html", {"survey": one, **build_results_context(one)})
     return redirect("surveys:desk", number=one.thread.number)

@@ -11,26 +11,26 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.models import Counting, Survey
-from mulin.apps.surveys.queries.surveys import questions
+from mulin.apps.surveys.models import CountingUnit, Survey
+from mulin.apps.surveys.queries.surveys import list_survey_questions
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.results import K
+from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
 
-HEADS = ("part", "question", "by", "group", "answered", "option", "chose", "permille", "low", "high")
+CSV_HEADERS = ("part", "question", "by", "group", "answered", "option", "chose", "permille", "low", "high")
 HIDDEN = ""
 
 
-def table(survey: Survey) -> Iterator[list[str]]:
+def build_results_csv_rows(survey: Survey) -> Iterator[list[str]]:
     """Yield the header, then one row per option of each question, overall and by age group and community."""
-    yield list(HEADS)
+    yield list(CSV_HEADERS)
     results = survey.published_results
     for part, name in (("sample", "questions"), ("others", "others")):
         for plain in results.get(name, []) if part == "sample" or results["apart"] > 0 else []:
             for one in plain.get("statements", [plain]):
-                yield from ([part, one["key"], *map(str, row)] for row in _question(one))
+                yield from ([part, one["key"], *map(str, row)] for row in _build_question_rows(one))
 
 
-def _question(plain: dict[str, Any]) -> Iterator[list[Any]]:
+def _build_question_rows(plain: dict[str, Any]) -> Iterator[list[Any]]:
     if plain["n"] < 0:
         yield ["", "", HIDDEN, "", *[HIDDEN] * 4]
         return
@@ -47,9 +47,9 @@ def _question(plain: dict[str, Any]) -> Iterator[list[Any]]:
                 yield [by, group, n, label, "", share, "", ""]
 
 
-def codebook(survey: Survey) -> str:
+def format_results_codebook(survey: Survey) -> str:
     """Return the Markdown codebook that explains the CSV's columns and questions."""
-    counted = _("人") if survey.counting == Counting.PERSON else _("户")
+    counted = _("人") if survey.counting == CountingUnit.PERSON else _("户")
     lines = [f"# {survey.title}", "", survey.purpose, ""]
     lines += [
         _("- part：sample 是抽到的，others 是自己来答的（不算轻重，不代表全体）"),
@@ -61,7 +61,7 @@ def codebook(survey: Survey) -> str:
         _("- permille：算过轻重的千分之几，说的是%(unit)s") % {"unit": counted},
         _("- low、high：照这样抽一百次，大约九十五次真的数落在这两个千分数之间"),
         _("- 空着的格子：不到 %(k)s 份，或者放出来就能算出别的不到 %(k)s 份的格子。和网页上不显示的是同样的格子")
-        % {"k": K},
+        % {"k": MIN_CELL_SIZE},
         "",
     ]
     kinds = {
@@ -74,9 +74,9 @@ def codebook(survey: Survey) -> str:
         rules.BUDGET: _("钱或地方不够，勾先办哪几样（不算轻重）"),
         rules.AGREE: _("几句话，同意不同意（点后面是第几句；yes 同意，no 不同意，pass 说不好）"),
     }
-    asked = {one.key: one for one in questions(survey)}
+    asked = {one.key: one for one in list_survey_questions(survey)}
     for one in asked.values():
-        among = rules.chosen_words(asked[one.when], one.among) if one.when else ""
+        among = rules.format_condition_options(asked[one.when], one.among) if one.when else ""
         condition = _("%(question)s 选了%(among)s才答") % {"question": one.when, "among": among} if among else ""
         lines.append(f"## {one.key} {one.label}")
         lines.append(

@@ -17,10 +17,10 @@ from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
 
-SCATTERED = "other"
+OTHER_DWELLING = "other"
 
 
-def frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
+def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     """Return the UUIDs of a place's households by stratum; with `last`, only those up to that id."""
     rows = Household.objects.filter(door__path__startswith=path)
     if last:
@@ -30,21 +30,21 @@ def frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     found: dict[str, list[str]] = defaultdict(list)
     for name, door in rows.order_by("pk").values_list("uuid", "door__path"):
         part = "/".join(door.split("/")[:3]) + "/"
-        found[f"{get_community_path(door)}|{kinds.get(part, SCATTERED)}"].append(str(name))
+        found[f"{get_community_path(door)}|{kinds.get(part, OTHER_DWELLING)}"].append(str(name))
     return dict(found)
 
 
-def whole(survey: Survey) -> int:
+def count_eligible_households(survey: Survey) -> int:
     """Count the households from which a survey's sample can be drawn."""
     return Household.objects.filter(door__path__startswith=survey.place_path).count()
 
 
-def last() -> int:
+def get_last_household_id() -> int:
     """Return the id of the most recently registered household, or 0."""
     return Household.objects.aggregate(last=Max("pk"))["last"] or 0
 
 
-def households(names: Collection[str]) -> dict[str, tuple[int, str]]:
+def get_households_by_uuid(names: Collection[str]) -> dict[str, tuple[int, str]]:
     """Return each household's id and the path of its door, keyed by UUID."""
     found: dict[str, tuple[int, str]] = {}
     wanted = sorted(names)
@@ -54,26 +54,26 @@ def households(names: Collection[str]) -> dict[str, tuple[int, str]]:
     return found
 
 
-def sizes(survey: Survey) -> dict[str, int]:
+def get_stratum_sample_sizes(survey: Survey) -> dict[str, int]:
     """Return the number of households to draw from each stratum of a survey."""
     found: dict[str, int] = json.loads(survey.sizes) if survey.sizes else {}
     return found
 
 
-def stratum_label(stratum: str, names: dict[str, str]) -> str:
+def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
     """Format a stratum as community and kind of dwelling, such as 桂花新村社区 · 小区."""
     path, _bar, kind = stratum.partition("|")
     dwelling = {Kind.COMPOUND: _("小区"), Kind.HAMLET: _("自然村")}.get(kind, _("别的房子"))  # type: ignore[call-overload]
     return f"{names.get(path, path)} · {dwelling}"
 
 
-def doors(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
+def list_sample_invitations(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
     """Return the invitations of a survey's sample where the viewer works, those still waiting first."""
     rows = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
     return rows.select_related("household__door").order_by("-outcome", "place_path", "pk")
 
 
-def households_in(invitations: QuerySet[Invitation]) -> Disclosure:
+def build_household_disclosure(invitations: QuerySet[Invitation]) -> Disclosure:
     """Build the disclosure record for an export of invitations: everybody who lives in those households."""
     people = Person.objects.filter(household__in=invitations.order_by().values("household"), left_on=None)
     return Disclosure(iter_column_uuids(people, "uuid"), "door", gettext_noop("上门做问卷"))

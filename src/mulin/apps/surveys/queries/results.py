@@ -7,22 +7,22 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.models import Counting, Survey
-from mulin.apps.surveys.queries.surveys import worded
+from mulin.apps.surveys.models import CountingUnit, Survey
+from mulin.apps.surveys.queries.surveys import list_localized_questions
 from mulin.apps.surveys.rules import agreeing, spending
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.results import MERGED, K
+from mulin.apps.surveys.rules.results import MERGED_GROUP, MIN_CELL_SIZE
 from mulin.core import gate, priorities
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.priorities import BudgetResult
 
-WORTH_SAYING = 10  # thousandths the weights may miss a known figure by without a word
+WEIGHT_ERROR_THRESHOLD = 10  # thousandths the weights may miss a known figure by without a word
 
 
 @dataclass(frozen=True)
-class Line:
+class OptionResult:
     """The result of one option: its share in whole percent and its margin of error in words."""
 
     label: str
@@ -31,7 +31,7 @@ class Line:
 
 
 @dataclass(frozen=True)
-class Bar:
+class ChartBar:
     """A bar of `charts/bars.html`: its length out of 1,000, its value and its margin of error."""
 
     width: int
@@ -40,7 +40,7 @@ class Bar:
 
 
 @dataclass(frozen=True)
-class Cross:
+class CrossTable:
     """A question's results by group: column heads with their n, and cells that are None if suppressed.
 
     Options and groups with nothing to show are left out; `less` says that there were some.
@@ -53,15 +53,15 @@ class Cross:
 
 
 @dataclass(frozen=True)
-class Shown:
+class QuestionResult:
     """One survey question with all its publishable results."""
 
     number: int
     label: str
     note: str
     n: int | None
-    lines: list[Line]
-    crosses: list[Cross]
+    lines: list[OptionResult]
+    crosses: list[CrossTable]
     first: BudgetResult | None = None  # of a budget, in place of bars
     verdicts: list[tuple[str, list[tuple[str, str]]]] = field(default_factory=list)  # heading: statement, figures
 
@@ -71,18 +71,18 @@ class Shown:
         return _("、").join(line.label for line in self.lines if line.percent is None)
 
     @property
-    def bars(self) -> list[tuple[str, Bar]]:
+    def bars(self) -> list[tuple[str, ChartBar]]:
         """Return a chart bar for each option that may be shown."""
         shown = [(line, line.percent) for line in self.lines if line.percent is not None]
-        return [(line.label, Bar(10 * percent, percent, line.says)) for line, percent in shown]
+        return [(line.label, ChartBar(10 * percent, percent, line.says)) for line, percent in shown]
 
 
-def percent(permille: int) -> int:
+def round_permille_to_percent(permille: int) -> int:
     """Convert thousandths to whole percent, rounding halves up."""
     return (permille + 5) // 10
 
 
-def doubt(row: dict[str, Any]) -> str:
+def describe_margin_of_error(row: dict[str, Any]) -> str:
     """Describe a share's margin of error, or that too few answered; empty for answers outside the sample."""
     if "points" not in row:
         return ""
@@ -90,14 +90,14 @@ def doubt(row: dict[str, Any]) -> str:
         return _("都答了，没有出入")
     if not row["sure"]:
         return _("份数太少，只能看个大概")
-    share = percent(row["permille"])
+    share = round_permille_to_percent(row["permille"])
     if row["points"] <= share <= 100 - row["points"]:
         return _("上下 %(points)s 个点") % {"points": row["points"]}
     ends = {"low": row["low"] // 10, "high": -(-row["high"] // 10)}
     return _("在 %(low)s%% 到 %(high)s%% 之间") % ends
 
 
-def band(label: str, unit: str) -> str:
+def format_number_band(label: str, unit: str) -> str:
     """Format a range of numbers with its unit in words, such as 5 次和以下 or 6 到 10 次."""
     low, _dash, high = label.partition("-")
     if high:
@@ -106,23 +106,23 @@ def band(label: str, unit: str) -> str:
     return (said % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
 
 
-def _counted_as(label: str, asked: rules.Question) -> str:
+def _format_option_label(label: str, asked: rules.Question) -> str:
     """Format a result row's label: a number range with its unit, a scale step with its words, or an option."""
     if asked.kind == rules.SCALE:
         return asked.steps[int(label) - 1]
     if asked.kind == rules.NUMBER:
-        return band(label, asked.unit)
+        return format_number_band(label, asked.unit)
     return label if label in asked.options else _(label)  # the yearly survey's options are translated
 
 
-def _line(row: dict[str, Any], asked: rules.Question) -> Line:
-    label = _counted_as(row["label"], asked)
+def _build_option_result(row: dict[str, Any], asked: rules.Question) -> OptionResult:
+    label = _format_option_label(row["label"], asked)
     if row["count"] < 0:
-        return Line(label, None, _("人太少，不显示"))
-    return Line(label, percent(row["permille"]), doubt(row))
+        return OptionResult(label, None, _("人太少，不显示"))
+    return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
 
-def _crosses(plain: dict[str, Any], places: dict[str, str], asked: rules.Question) -> list[Cross]:
+def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: rules.Question) -> list[CrossTable]:
     names = {"age": _("按年纪"), "place": _("按社区")}
     found = []
     for key, table in sorted(plain.get("by", {}).items()):
@@ -133,59 +133,62 @@ def _crosses(plain: dict[str, Any], places: dict[str, str], asked: rules.Questio
         heads = []
         for at in columns:
             group = table["groups"][at]
-            named = rules.age_label(group) if key == "age" else places.get(group, group)
-            heads.append((_("几个小的合起来") if group == MERGED else named, table["n"][at]))
+            named = rules.format_age_group(group) if key == "age" else places.get(group, group)
+            heads.append((_("几个小的合起来") if group == MERGED_GROUP else named, table["n"][at]))
         rows = [
             (
-                _counted_as(label, asked),
+                _format_option_label(label, asked),
                 [
-                    (None if cells[at] < 0 else percent(cells[at]), head)
+                    (None if cells[at] < 0 else round_permille_to_percent(cells[at]), head)
                     for at, (head, _n) in zip(columns, heads, strict=True)
                 ],
             )
             for label, cells in lines
         ]
         less = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
-        found.append(Cross(names[key], heads, rows, less=less))
+        found.append(CrossTable(names[key], heads, rows, less=less))
     return found
 
 
-def _figures(plain: dict[str, Any]) -> str:
+def _format_statement_shares(plain: dict[str, Any]) -> str:
     """Format the shares of the answers to one statement, omitting suppressed ones."""
     said = [
-        f"{label} {percent(row['permille'])}%" + (_("（%(doubt)s）") % {"doubt": doubt(row)} if doubt(row) else "")
-        for label, row in zip(agreeing.labels(), plain["rows"], strict=False)
+        f"{label} {round_permille_to_percent(row['permille'])}%"
+        + (_("（%(doubt)s）") % {"doubt": describe_margin_of_error(row)} if describe_margin_of_error(row) else "")
+        for label, row in zip(agreeing.list_agreement_labels(), plain["rows"], strict=False)
         if row["count"] > 0
     ]
     return " · ".join(said)
 
 
-def _verdicts(plain: dict[str, Any], asked: rules.Question) -> list[tuple[str, list[tuple[str, str]]]]:
+def _group_statements_by_verdict(
+    plain: dict[str, Any], asked: rules.Question
+) -> list[tuple[str, list[tuple[str, str]]]]:
     statements = list(zip(asked.options, plain.get("statements", ()), strict=False))
     found = [
-        (heading, [(text, _figures(one)) for text, one in statements if one["verdict"] == verdict])
-        for verdict, heading in agreeing.headings().items()
+        (heading, [(text, _format_statement_shares(one)) for text, one in statements if one["verdict"] == verdict])
+        for verdict, heading in agreeing.get_verdict_headings().items()
     ]
     return [(heading, those) for heading, those in found if those]
 
 
-def _first(plain: dict[str, Any], asked: rules.Question) -> BudgetResult:
+def _build_budget_priorities(plain: dict[str, Any], asked: rules.Question) -> BudgetResult:
     return priorities.build_budget_result(
-        asked.label, asked.options, spending.outcome(asked, plain["budget"]), asked.unit
+        asked.label, asked.options, spending.parse_budget_outcome(asked, plain["budget"]), asked.unit
     )
 
 
-def spent(number: str, viewer: Viewer) -> list[BudgetResult]:
+def list_survey_priorities(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the published results of a survey's budget questions, for other apps."""
     survey = gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
-    return [one.first for one in shown(survey) if one.first] if survey else []
+    return [one.first for one in list_question_results(survey) if one.first] if survey else []
 
 
-def shown(survey: Survey, part: str = "questions") -> list[Shown]:
+def list_question_results(survey: Survey, part: str = "questions") -> list[QuestionResult]:
     """Return each question's results, for the sample (`questions`) or for answers outside it (`others`)."""
     crossed = Place.objects.filter(kind__in=COMMUNITIES) if part == "questions" else ()  # only the sample is split
     places = {place.path: place.title for place in crossed}
-    asked = {one.key: (number, one) for number, one in enumerate(worded(survey), 1)}
+    asked = {one.key: (number, one) for number, one in enumerate(list_localized_questions(survey), 1)}
     notes = {
         rules.MANY: _("可以选几个，所以加起来不止 100%"),
         rules.BUDGET: _("可以选几个，所以加起来不止 100%"),
@@ -196,26 +199,40 @@ def shown(survey: Survey, part: str = "questions") -> list[Shown]:
     for plain in survey.published_results.get(part, []):
         number, one = asked[plain["key"]]
         n = plain["n"] if plain["n"] >= 0 else None
-        lines = [_line(row, one) for row in plain["rows"]]
+        lines = [_build_option_result(row, one) for row in plain["rows"]]
         if "budget" in plain:
-            found.append(Shown(number, one.label, spending.announced(one), n, [], [], first=_first(plain, one)))
+            found.append(
+                QuestionResult(
+                    number,
+                    one.label,
+                    spending.describe_budget_rule(one),
+                    n,
+                    [],
+                    [],
+                    first=_build_budget_priorities(plain, one),
+                )
+            )
             continue
         note = one.span if one.kind == rules.SCALE else notes.get(one.kind, "")
-        crosses = _crosses(plain, places, one)
-        found.append(Shown(number, one.label, note, n, lines, crosses, verdicts=_verdicts(plain, one)))
+        crosses = _build_cross_tables(plain, places, one)
+        found.append(
+            QuestionResult(
+                number, one.label, note, n, lines, crosses, verdicts=_group_statements_by_verdict(plain, one)
+            )
+        )
     return found
 
 
-def _counted(results: dict[str, Any]) -> list[str]:
+def _describe_counting_unit(results: dict[str, Any]) -> list[str]:
     """Explain whether people or households are counted; empty for results published before that was stored."""
     whole = {"whole": results.get("whole", 0)}
-    if results.get("counting") == Counting.HOUSEHOLD:
+    if results.get("counting") == CountingUnit.HOUSEHOLD:
         return [
             _("数的是户，不是人：名单上一共 %(whole)s 户，一户答一份，算一户。百分之几，说的都是百分之几的户。")
             % whole,
             _("各处的答卷，照各处有多少户算轻重。"),
         ]
-    if results.get("counting") == Counting.PERSON:
+    if results.get("counting") == CountingUnit.PERSON:
         return [
             _(
                 "数的是人，不是户：名单上一共 %(whole)s 户，每户请下一个过生日的那位答，家里够年纪的有几位就替几位说。"
@@ -227,7 +244,7 @@ def _counted(results: dict[str, Any]) -> list[str]:
     return []
 
 
-def how(results: dict[str, Any]) -> list[str]:
+def describe_survey_method(results: dict[str, Any]) -> list[str]:
     """Explain in a few plain sentences how a survey was sampled and weighted."""
     said = []
     if results["n"]:
@@ -238,28 +255,33 @@ def how(results: dict[str, Any]) -> list[str]:
         reached = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
         if results["asked"] > reached:
             said.append(_("另有 %(n)s 户没有问到，也没有交回问卷。") % {"n": results["asked"] - reached})
-        said.extend(_counted(results))
+        said.extend(_describe_counting_unit(results))
         said.append(_("算过轻重，相当于 %(worth)s 份机会一样的答卷。") % {"worth": results["effective_tenths"] // 10})
         if results["trimmed"]:
             said.append(_("有 %(n)s 份算得太重或太轻，收到平均的四分之一到四倍之间。") % {"n": results["trimmed"]})
-        if results["off_permille"] >= WORTH_SAYING:
+        if results["off_permille"] >= WEIGHT_ERROR_THRESHOLD:
             said.append(
                 _("有的地方、有的年纪答的太少，算过轻重以后和已知的数还差 %(n)s 个点。")
-                % {"n": percent(results["off_permille"])}
+                % {"n": round_permille_to_percent(results["off_permille"])}
             )
         said.append(
             _("“上下几个点”是说：照这样抽一百次，大约九十五次真的数落在这中间。没答的户可能想得不一样，这算不进去。")
         )
     else:
         said.append(_("这份没有抽样，答的都是自己来的，说不准全体怎么想。"))
-    said.append(_("不到 %(k)s 个人的数不显示，免得看出是谁。") % {"k": K})
+    said.append(_("不到 %(k)s 个人的数不显示，免得看出是谁。") % {"k": MIN_CELL_SIZE})
     if results["n"] and results["sources"]:
         said.append(_("轻重照这些数算：%(sources)s") % {"sources": _("；").join(results["sources"])})
     return said
 
 
-def page_of(survey: Survey) -> dict[str, Any]:
+def build_results_context(survey: Survey) -> dict[str, Any]:
     """Build the context of `surveys/outcome.html` from a survey's stored results."""
     results = survey.published_results
-    others = shown(survey, "others") if results["apart"] > 0 else []
-    return {"results": results, "how": how(results), "shown": shown(survey), "others": others}
+    others = list_question_results(survey, "others") if results["apart"] > 0 else []
+    return {
+        "results": results,
+        "how": describe_survey_method(results),
+        "shown": list_question_results(survey),
+        "others": others,
+    }

@@ -14,46 +14,49 @@ from django.db.models import Case, Count, Exists, IntegerField, OuterRef, Q, Que
 from django.utils.translation import gettext
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.models import Counting, Invitation, PopulationFigure, Survey, SurveyAnswer, SurveyWords
+from mulin.apps.surveys.models import CountingUnit, Invitation, PopulationFigure, Survey, SurveyAnswer, SurveyWords
 from mulin.apps.surveys.rules import codes
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import results as survey_results
 from mulin.apps.surveys.rules.questions import Question
-from mulin.apps.surveys.rules.results import Given, Known
+from mulin.apps.surveys.rules.results import CountedAnswer, PopulationTotals
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import way_back
 from mulin.core.refusals import Refusal
 
-FINAL = "survey_final"
+FINALIZED_EVENT = "survey_final"
 
 
-def surveys(viewer: Viewer, purpose: str = "list") -> QuerySet[Survey]:
+def list_visible_surveys(viewer: Viewer, purpose: str = "list") -> QuerySet[Survey]:
     """Return the surveys that a viewer may see, open ones first."""
     rows = gate.filter_visible(Survey.objects.select_related("thread", "place"), viewer, purpose)
     order = {state: place for place, state in enumerate(("open", "draft", "closed", "published"))}
-    return rows.annotate(rank=_rank(order)).order_by("rank", "-closes_on", "-pk")
+    return rows.annotate(rank=_build_state_ordering(order)).order_by("rank", "-closes_on", "-pk")
 
 
-def _rank(order: Mapping[str, int]) -> Any:
+def _build_state_ordering(order: Mapping[str, int]) -> Any:
     whens = [When(state=state, then=Value(place)) for state, place in order.items()]
     return Case(*whens, default=Value(9), output_field=IntegerField())
 
 
-def questions(survey: Survey) -> list[Question]:
+def list_survey_questions(survey: Survey) -> list[Question]:
     """Return a survey's questions, in order."""
-    return [rules.question(plain) for plain in json.loads(survey.questions)]
+    return [rules.parse_stored_question(plain) for plain in json.loads(survey.questions)]
 
 
-def worded(survey: Survey) -> list[Question]:
+def list_localized_questions(survey: Survey) -> list[Question]:
     """Return a survey's questions for display; the yearly survey's fixed ones are translated."""
     if not survey.yearly:
-        return questions(survey)
-    return [replace(one, label=gettext(one.label), options=(*map(gettext, one.options),)) for one in questions(survey)]
+        return list_survey_questions(survey)
+    return [
+        replace(one, label=gettext(one.label), options=(*map(gettext, one.options),))
+        for one in list_survey_questions(survey)
+    ]
 
 
 @dataclass(frozen=True)
-class Counts:
+class ResponseCounts:
     """A survey's counts of invited households by outcome, and of answers by channel."""
 
     asked: int
@@ -73,29 +76,29 @@ class Counts:
     @property
     def too_few(self) -> bool:
         """Return whether there are too few answers to show any result."""
-        return max(self.sampled, self.apart) < survey_results.K
+        return max(self.sampled, self.apart) < survey_results.MIN_CELL_SIZE
 
     @property
     def thin(self) -> bool:
         """Return whether there are too few answers for three options all to be shown."""
-        return max(self.sampled, self.apart) < 3 * survey_results.K
+        return max(self.sampled, self.apart) < 3 * survey_results.MIN_CELL_SIZE
 
 
-def reopens_until(survey: Survey, now: datetime) -> datetime | None:
+def find_reopen_deadline(survey: Survey, now: datetime) -> datetime | None:
     """Return the time until which a closed survey can be reopened, or None.
 
     Nobody sees results meanwhile: two results, before and after one more form, would reveal that form.
     """
     end = way_back.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
-    return end if end and not survey.thread.entries.filter(verb=FINAL).exists() else None
+    return end if end and not survey.thread.entries.filter(verb=FINALIZED_EVENT).exists() else None
 
 
-def counted(survey: Survey) -> QuerySet[SurveyAnswer]:
+def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
     """Return a survey's answers that have not been replaced."""
     return SurveyAnswer.objects.filter(survey=survey, replaced_at__isnull=True)
 
 
-def _outcomes(survey: Survey, *fields: str) -> list[dict[str, Any]]:
+def _aggregate_outcomes(survey: Survey, *fields: str) -> list[dict[str, Any]]:
     sums = {str(outcome): Count("pk", filter=Q(outcome=outcome)) for outcome in Invitation.Outcome.values}
     drawn = survey.invitations.filter(~Q(stratum="")).order_by(*fields)
     return (
@@ -105,16 +108,16 @@ def _outcomes(survey: Survey, *fields: str) -> list[dict[str, Any]]:
     )
 
 
-def counts(survey: Survey) -> Counts:
+def count_survey_responses(survey: Survey) -> ResponseCounts:
     """Count a survey's sampled households by outcome, its answers by channel, and those outside the sample."""
-    row = _outcomes(survey)[0]
+    row = _aggregate_outcomes(survey)[0]
     doors = (
-        counted(survey)
+        list_valid_answers(survey)
         .order_by("door")
         .values_list("door")
         .annotate(n=Count("pk"), apart=Count("pk", filter=Q(stratum="")))
     )
-    return Counts(
+    return ResponseCounts(
         asked=row["asked"],
         answered=row["answered"],
         refused=row["refused"],
@@ -126,21 +129,21 @@ def counts(survey: Survey) -> Counts:
     )
 
 
-def by_stratum(survey: Survey) -> list[dict[str, Any]]:
+def count_outcomes_by_stratum(survey: Survey) -> list[dict[str, Any]]:
     """Count a survey's sampled households by outcome for each stratum."""
-    return _outcomes(survey, "stratum")
+    return _aggregate_outcomes(survey, "stratum")
 
 
-def by_age(survey: Survey) -> dict[str, int]:
+def count_answers_by_age(survey: Survey) -> dict[str, int]:
     """Count the answers from a survey's sample by age group, unweighted."""
-    rows = counted(survey).exclude(stratum="").order_by("age").values_list("age").annotate(n=Count("pk"))
+    rows = list_valid_answers(survey).exclude(stratum="").order_by("age").values_list("age").annotate(n=Count("pk"))
     return dict(rows)
 
 
-def population(survey: Survey) -> list[PopulationFigure]:
+def list_population_figures(survey: Survey) -> list[PopulationFigure]:
     """Return the population figures for a survey's place, unit and ages, as valid on its closing day."""
     day = survey.closes_on
-    ages = rules.ages(survey.youngest, survey.oldest) if survey.counting == Counting.PERSON else [""]
+    ages = rules.list_age_groups(survey.youngest, survey.oldest) if survey.counting == CountingUnit.PERSON else [""]
     rows = PopulationFigure.objects.filter(
         place_path__startswith=survey.place_path, counting=survey.counting, age__in=ages, starts_on__lte=day
     )
@@ -148,15 +151,15 @@ def population(survey: Survey) -> list[PopulationFigure]:
     return [latest[key] for key in sorted(latest)]
 
 
-def _given(row: SurveyAnswer) -> Given:
-    return Given(row.place_path, row.stratum, row.age, json.loads(row.values), row.adults)
+def _build_counted_answer(row: SurveyAnswer) -> CountedAnswer:
+    return CountedAnswer(row.place_path, row.stratum, row.age, json.loads(row.values), row.adults)
 
 
-def weighed(survey: Survey) -> tuple[list[Given], Any]:
+def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
     """Return the answers from a survey's sample with their weights, and the weighting's diagnostics."""
-    given = [_given(row) for row in counted(survey).exclude(stratum="").order_by("uuid")]
-    known = {(figure.place_path, figure.age): figure.count for figure in population(survey)}
-    weights, unseen = survey_results.weigh(given, Known(known, survey.frame_counts))
+    given = [_build_counted_answer(row) for row in list_valid_answers(survey).exclude(stratum="").order_by("uuid")]
+    known = {(figure.place_path, figure.age): figure.count for figure in list_population_figures(survey)}
+    weights, unseen = survey_results.compute_answer_weights(given, PopulationTotals(known, survey.frame_counts))
     done = [
         replace(one, weight=weight, unseen=part)
         for one, weight, part in zip(given, weights.weights, unseen, strict=True)
@@ -166,26 +169,31 @@ def weighed(survey: Survey) -> tuple[list[Given], Any]:
 
 def filter_enough_answers(survey: str = "pk") -> Q:
     """Match the rows whose survey, named by the column `survey`, has enough answers to be published."""
-    answers, last = SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None), survey_results.K - 1
+    answers, last = (
+        SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None),
+        survey_results.MIN_CELL_SIZE - 1,
+    )
     return Q(Exists(answers.filter(stratum="")[last:])) | Q(Exists(answers.exclude(stratum="")[last:]))
 
 
-def results(survey: Survey) -> dict[str, Any]:
+def compute_survey_results(survey: Survey) -> dict[str, Any]:
     """Compute a survey's publishable results: the sample with margins of error, other answers separately."""
-    given, weights = weighed(survey)
-    others = [_given(row) for row in counted(survey).filter(stratum="")]
-    if max(len(given), len(others)) < survey_results.K:
-        raise Refusal(_("收到的不到 %(n)s 份，公布了就看得出是谁答的，所以不算也不公布。") % {"n": survey_results.K})
-    asked = [one for one in questions(survey) if one.kind != rules.TEXT]
+    given, weights = weight_sample_answers(survey)
+    others = [_build_counted_answer(row) for row in list_valid_answers(survey).filter(stratum="")]
+    if max(len(given), len(others)) < survey_results.MIN_CELL_SIZE:
+        raise Refusal(
+            _("收到的不到 %(n)s 份，公布了就看得出是谁答的，所以不算也不公布。") % {"n": survey_results.MIN_CELL_SIZE}
+        )
+    asked = [one for one in list_survey_questions(survey) if one.kind != rules.TEXT]
     groups = {"age": lambda one: one.age, "place": lambda one: one.place}
-    tally = counts(survey)
-    sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in population(survey)})
+    tally = count_survey_responses(survey)
+    sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in list_population_figures(survey)})
     return {
         "counting": survey.counting,
         "whole": sum(survey.frame_counts.values()),
         "n": len(given),
         # -1 means that there are answers outside the sample, but too few even to say how many.
-        "apart": len(others) if len(others) >= survey_results.K or not others else -1,
+        "apart": len(others) if len(others) >= survey_results.MIN_CELL_SIZE or not others else -1,
         "asked": tally.asked,
         "empty": tally.empty,
         "refused": tally.refused,
@@ -195,34 +203,34 @@ def results(survey: Survey) -> dict[str, Any]:
         "trimmed": weights.trimmed,
         "off_permille": weights.off_permille,
         "sources": sources,
-        "questions": survey_results.together(asked, given, groups, weighted=True),
-        "others": survey_results.together(asked, others, {}, weighted=False),
+        "questions": survey_results.tabulate_all_questions(asked, given, groups, weighted=True),
+        "others": survey_results.tabulate_all_questions(asked, others, {}, weighted=False),
     }
 
 
-def code_of(invitation: Invitation) -> str:
+def get_invitation_code(invitation: Invitation) -> str:
     """Return an invitation's printable code; empty once the code has been destroyed."""
-    return codes.make(invitation.salt, settings.SECRET_KEY) if invitation.salt else ""
+    return codes.derive_invitation_code(invitation.salt, settings.SECRET_KEY) if invitation.salt else ""
 
 
-def stack_of(viewer: Viewer, survey: Survey, stack: uuid.UUID) -> QuerySet[SurveyAnswer]:
+def list_stack_answers(viewer: Viewer, survey: Survey, stack: uuid.UUID) -> QuerySet[SurveyAnswer]:
     """Return the answers that the viewer entered in one stack of paper forms, newest first."""
     return survey.answers.filter(stack=stack, by=viewer.ref).order_by("-pk")
 
 
-def stack_going(viewer: Viewer, survey: Survey, *, since: datetime) -> SurveyAnswer | None:
+def find_latest_stack_answer(viewer: Viewer, survey: Survey, *, since: datetime) -> SurveyAnswer | None:
     """Return the answer that the viewer last entered in a stack since a given time, or None."""
     rows = survey.answers.filter(by=viewer.ref, stack__isnull=False, at__gte=since)
     return rows.order_by("-pk").first()
 
 
-def voice_of(answer: SurveyAnswer | None) -> str:
+def get_answer_voice_number(answer: SurveyAnswer | None) -> str:
     """Return the number of the voice made from an answer's free text; empty if there is none."""
     found = answer.words.exclude(voice="").values_list("voice", flat=True).first() if answer else None
     return found or ""
 
 
-def words(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWords]:
+def list_readable_comments(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWords]:
     """Return a survey's free-text answers that the viewer may read."""
     rows = SurveyWords.objects.filter(answer__survey=survey, answer__replaced_at__isnull=True)
     return (

@@ -14,12 +14,12 @@ NEARLY_ALL, MANY = Share(4, 5), Share(3, 10)
 SHARED, REFUSED, DIVIDES, OPEN, FEW = "shared", "refused", "divides", "open", "few"
 
 
-def labels() -> list[str]:
+def list_agreement_labels() -> list[str]:
     """Return the labels of the three answers: agree, disagree and not sure."""
     return [_("同意"), pgettext("statement", "不同意"), _("说不好")]
 
 
-def headings() -> dict[str, str]:
+def get_verdict_headings() -> dict[str, str]:
     """Return the heading of each verdict on a statement, in display order."""
     return {
         SHARED: _("几乎都同意的"),
@@ -30,10 +30,10 @@ def headings() -> dict[str, str]:
     }
 
 
-def verdict(answers: Sequence[int], weights: Sequence[int]) -> str:
+def classify_agreement(answers: Sequence[int], weights: Sequence[int]) -> str:
     """Classify a statement by its answers; passes count in the total, so silence never makes agreement.
 
-    >>> [verdict([1, 2, 3], weights) for weights in ([8, 1, 1], [7, 0, 3], [3, 3, 4], [1, 9, 0])]
+    >>> [classify_agreement([1, 2, 3], weights) for weights in ([8, 1, 1], [7, 0, 3], [3, 3, 4], [1, 9, 0])]
     ['shared', 'open', 'divides', 'refused']
     """
     yes, no = (sum(weight for one, weight in zip(answers, weights, strict=True) if one == side) for side in (1, 2))

@@ -7,18 +7,18 @@ import hmac
 
 from mulin import canon
 
-SIGNS = 8
+CODE_LENGTH = 8
 
 
-def _mac(key: str, purpose: str, text: str) -> bytes:
+def _compute_hmac(key: str, purpose: str, text: str) -> bytes:
     return hmac.new(key.encode(), f"{purpose}\n{text}".encode(), hashlib.sha256).digest()
 
 
-def make(salt: str, key: str) -> str:
+def derive_invitation_code(salt: str, key: str) -> str:
     """Derive an invitation's code from its salt, as two groups of four characters."""
-    return canon.code(_mac(key, "survey-code", salt).hex(), SIGNS, 4)
+    return canon.code(_compute_hmac(key, "survey-code", salt).hex(), CODE_LENGTH, 4)
 
 
-def mac(typed: str, key: str) -> str:
+def compute_code_mac(typed: str, key: str) -> str:
     """Return the MAC that is stored for an invitation code, however the code was typed."""
-    return _mac(key, "survey-mac", canon.read_code(typed)).hex()
+    return _compute_hmac(key, "survey-mac", canon.read_code(typed)).hex()

@@ -11,20 +11,20 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.words import tidy
+from mulin.apps.voice.rules.words import strip_unstorable_characters
 from mulin.core import costs, typed
 from mulin.core.refusals import Refusal, require
 
 ONE, MANY, SCALE, NUMBER, RANK, TEXT = "one", "many", "scale", "number", "rank", "text"
 BUDGET, AGREE = "budget", "agree"
 KINDS = (ONE, MANY, SCALE, NUMBER, RANK, TEXT, BUDGET, AGREE)
-SEVERAL = frozenset({MANY, BUDGET})  # any number of options is ticked
+MULTI_SELECT_KINDS = frozenset({MANY, BUDGET})  # any number of options is ticked
 TICKS, SHARES = "ticks", "shares"
 SCALE_TOP, LONGEST_END = 5, 20
 MOST_QUESTIONS, MOST_OPTIONS, LONGEST_LABEL, LONGEST_TEXT = 40, 20, 200, 2_000
-MOST_LONG = 5  # budgets and lists of statements; each takes much of a page
-LARGEST = 1_000_000
-TYPO = 6  # signs that may differ in a correction of wording; more would be another question
+MAX_LONG_QUESTIONS = 5  # budgets and lists of statements; each takes much of a page
+MAX_NUMBER_ANSWER = 1_000_000
+MAX_TYPO_CHARACTERS = 6  # signs that may differ in a correction of wording; more would be another question
 AGES = ((0, 17), (18, 34), (35, 59), (60, 74), (75, 120))
 MOST_DIGITS = 20  # typed in one go; longer ones are no ticks
 
@@ -93,13 +93,13 @@ class Question:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in facts.items()}
 
 
-def question(plain: Mapping[str, Any]) -> Question:
+def parse_stored_question(plain: Mapping[str, Any]) -> Question:
     """Build a survey question from its stored dictionary."""
     facts: dict[str, Any] = {name: tuple(value) if isinstance(value, list) else value for name, value in plain.items()}
     return Question(**facts)
 
 
-def check(asked: Question, before: Sequence[Question]) -> None:
+def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
     """Refuse a question that is invalid in itself or cannot follow the questions before it."""
     if asked.kind not in KINDS or not asked.label.strip():
         raise Refusal(_("请写下要问什么。"))
@@ -119,14 +119,17 @@ def check(asked: Question, before: Sequence[Question]) -> None:
         costs.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
     if asked.kind in {BUDGET, AGREE}:
         long = sum(one.kind in {BUDGET, AGREE} for one in before)
-        require(long < MOST_LONG, _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MOST_LONG})
+        require(
+            long < MAX_LONG_QUESTIONS,
+            _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
+        )
     require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("这种题每个人都要问，不能看前面怎么答。"))
     if asked.most > len(asked.options):
         raise Refusal(_("最多选几个，不能比选项还多。"))
-    _check_condition(asked, before)
+    _require_valid_condition(asked, before)
 
 
-def _check_condition(asked: Question, before: Sequence[Question]) -> None:
+def _require_valid_condition(asked: Question, before: Sequence[Question]) -> None:
     if asked.when:
         earlier = next((one for one in before if one.key == asked.when), None)
         if earlier is None or earlier.kind not in {ONE, MANY, SCALE}:
@@ -135,7 +138,7 @@ def _check_condition(asked: Question, before: Sequence[Question]) -> None:
             raise Refusal(_("请写明前面那道题选了第几项才问这道。"))
 
 
-def chosen_words(earlier: Question, among: Sequence[int]) -> str:
+def format_condition_options(earlier: Question, among: Sequence[int]) -> str:
     """Format the earlier answers that a question depends on: options in quotes, scale steps as numbers."""
     named = (
         [_("“%(option)s”") % {"option": earlier.options[number - 1]} for number in among] if earlier.options else among
@@ -143,17 +146,17 @@ def chosen_words(earlier: Question, among: Sequence[int]) -> str:
     return _("、").join(map(str, named))
 
 
-def shown(asked: Question, values: Mapping[str, Sequence[int]]) -> bool:
+def is_question_asked(asked: Question, values: Mapping[str, Sequence[int]]) -> bool:
     """Return whether a conditional question applies, given the earlier answers."""
     return not asked.when or bool(set(asked.among) & set(values.get(asked.when, ())))
 
 
-def whole(text: str) -> int | None:
+def parse_natural_number(text: str) -> int | None:
     """Parse a non-negative integer in digits or Chinese; return None if invalid or vague (七八: 7 or 8).
 
-    >>> whole("１２"), whole("二十三"), whole("两百"), whole(" 7 "), whole("二〇二六"), whole("多"), whole("-3")
+    >>> parse_natural_number("１２"), parse_natural_number("二十三"), parse_natural_number("两百"), parse_natural_number(" 7 "), parse_natural_number("二〇二六"), parse_natural_number("多"), parse_natural_number("-3")
     (12, 23, 200, 7, 2026, None, None)
-    >>> whole("七八"), whole("五六十"), whole("两三百")
+    >>> parse_natural_number("七八"), parse_natural_number("五六十"), parse_natural_number("两三百")
     (None, None, None)
     """
     try:
@@ -163,22 +166,22 @@ def whole(text: str) -> int | None:
     return None if number < 0 else number
 
 
-def _cut(typed: str, top: int) -> list[list[str]]:
+def _list_digit_splits(typed: str, top: int) -> list[list[str]]:
     """Return every way to split a string of digits into distinct numbers up to `top`.
 
-    >>> _cut("12", 12), _cut("13", 12), _cut("11", 12)
+    >>> _list_digit_splits("12", 12), _list_digit_splits("13", 12), _list_digit_splits("11", 12)
     ([['1', '2'], ['12']], [['1', '3']], [['11']])
     """
     if not typed:
         return [[]]
     ends = [end for end in (1, 2) if end <= len(typed) and typed[0] != "0" and int(typed[:end]) <= top]
-    ways = [[typed[:end], *rest] for end in ends for rest in _cut(typed[end:], top)]
+    ways = [[typed[:end], *rest] for end in ends for rest in _list_digit_splits(typed[end:], top)]
     return [way for way in ways if len(set(way)) == len(way)]
 
 
-def _in_one_go(typed: str, top: int) -> list[str]:
+def _split_unspaced_ticks(typed: str, top: int) -> list[str]:
     """Split option numbers typed without spaces, refusing input that two-digit options make ambiguous."""
-    ways = _cut(typed, top) if len(typed) <= MOST_DIGITS else []
+    ways = _list_digit_splits(typed, top) if len(typed) <= MOST_DIGITS else []
     if len(ways) > 1:
         said = {"typed": typed, "one": " ".join(ways[0]), "other": " ".join(ways[-1])}
         raise Refusal(
@@ -187,10 +190,10 @@ def _in_one_go(typed: str, top: int) -> list[str]:
     return ways[0] if ways else [typed]
 
 
-def _need_no_range(text: str, top: int) -> None:
+def _refuse_ambiguous_range(text: str, top: int) -> None:
     """Refuse input like 1-3, which may mean 1 and 3 or 1 to 3; 1-2 and 1-3-5 are unambiguous."""
     for piece in re.split(r"[\s,、.。;/+]+", re.sub(r"\s*[-~〜到至]+\s*", "-", text)):
-        ends = [whole(one) or 0 for one in piece.strip("-").split("-")]
+        ends = [parse_natural_number(one) or 0 for one in piece.strip("-").split("-")]
         if len(ends) == 2 and 1 <= ends[0] < ends[1] - 1 < top:
             first, last = ends
             said = _("分不清是 %(first)s 和 %(last)s，还是 %(first)s 到 %(last)s。请打 %(two)s，或者 %(all)s。")
@@ -198,18 +201,18 @@ def _need_no_range(text: str, top: int) -> None:
             raise Refusal(said % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
 
 
-def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse chosen or typed option numbers, with any separator or, where unambiguous, with none."""
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
-    if asked.kind in {*SEVERAL, RANK}:
-        _need_no_range(typed.normalize_input(text), asked.top)
+    if asked.kind in {*MULTI_SELECT_KINDS, RANK}:
+        _refuse_ambiguous_range(typed.normalize_input(text), asked.top)
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
     if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
         pieces = list(pieces[0])
-    elif isinstance(raw, str) and asked.kind in {*SEVERAL, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
-        pieces = _in_one_go(text.strip(), asked.top)
-    found = [whole(piece) for piece in pieces]
+    elif isinstance(raw, str) and asked.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
+        pieces = _split_unspaced_ticks(text.strip(), asked.top)
+    found = [parse_natural_number(piece) for piece in pieces]
     for piece, number in zip(pieces, found, strict=True):
         if number is None or not 1 <= number <= asked.top:
             raise Refusal(_("“%(typed)s”不是选项的号码，请写 1 到 %(top)s。") % {"typed": piece[:20], "top": asked.top})
@@ -219,7 +222,7 @@ def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     return numbers
 
 
-def _marks(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def _parse_statement_answers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
     text = re.sub(r"[\s,、.;/]", "", typed.normalize_input("".join(raw)))
     if wrong := re.search("[^0-3]", text):
@@ -231,48 +234,48 @@ def _marks(asked: Question, raw: str | Sequence[str]) -> list[int]:
     return [int(digit) for digit in text] if text.strip("0") else []
 
 
-def read(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse the answer to a question that is answered in numbers; empty if it was skipped."""
     if asked.kind == AGREE:
-        return _marks(asked, raw)
+        return _parse_statement_answers(asked, raw)
     if asked.kind == NUMBER:
         text = raw if isinstance(raw, str) else " ".join(raw)
         if not text.strip():
             return []
-        number = whole(text.strip().removesuffix(asked.unit) if asked.unit else text)
-        if number is None or number > LARGEST:
+        number = parse_natural_number(text.strip().removesuffix(asked.unit) if asked.unit else text)
+        if number is None or number > MAX_NUMBER_ANSWER:
             raise Refusal(_("“%(typed)s”看不出是多少，请写一个整数，比如 3。") % {"typed": text.strip()[:20]})
         return [number]
-    numbers = _numbers(asked, raw)
+    numbers = _parse_option_numbers(asked, raw)
     if asked.kind in {ONE, SCALE} and len(numbers) > 1:
         raise Refusal(_("这道题只选一个，现在写了 %(n)s 个。") % {"n": len(numbers)})
-    if asked.kind in SEVERAL and asked.most and len(numbers) > asked.most:
+    if asked.kind in MULTI_SELECT_KINDS and asked.most and len(numbers) > asked.most:
         raise Refusal(_("这道题最多选 %(most)s 个，现在选了 %(n)s 个。") % {"most": asked.most, "n": len(numbers)})
-    return sorted(numbers) if asked.kind in SEVERAL else numbers
+    return sorted(numbers) if asked.kind in MULTI_SELECT_KINDS else numbers
 
 
-def words(raw: str) -> str:
+def clean_free_text(raw: str) -> str:
     """Normalise a free-text answer, refusing one that is too long."""
-    text = tidy(raw)
+    text = strip_unstorable_characters(raw)
     if len(text) > LONGEST_TEXT:
         raise Refusal(_("最多写 %(n)s 个字。想说的多，可以到“说说心里话”慢慢说。") % {"n": LONGEST_TEXT})
     return text
 
 
-def ages(youngest: int, oldest: int) -> list[str]:
+def list_age_groups(youngest: int, oldest: int) -> list[str]:
     """Return the codes of the age groups that overlap a range of ages.
 
-    >>> ages(18, 120)
+    >>> list_age_groups(18, 120)
     ['18-34', '35-59', '60-74', '75+']
     """
-    return [_age(low, high) for low, high in AGES if high >= youngest and low <= oldest]
+    return [_format_age_code(low, high) for low, high in AGES if high >= youngest and low <= oldest]
 
 
-def _age(low: int, high: int) -> str:
+def _format_age_code(low: int, high: int) -> str:
     return f"{low}+" if high == AGES[-1][1] else f"{low}-{high}"
 
 
-def age_label(code: str) -> str:
+def format_age_group(code: str) -> str:
     """Format an age group's code in words."""
     low, _dash, high = code.partition("-")
     if not high:
@@ -280,29 +283,29 @@ def age_label(code: str) -> str:
     return _("%(low)s 到 %(high)s 岁") % {"low": low, "high": high}
 
 
-def _those(youngest: int, oldest: int) -> str:
+def _format_age_range(youngest: int, oldest: int) -> str:
     if oldest >= AGES[-1][1]:
         return _("%(low)s 岁以上") % {"low": youngest}
     return _("%(low)s 到 %(high)s 岁") % {"low": youngest, "high": oldest}
 
 
-def adults_label(youngest: int, oldest: int) -> str:
+def format_household_size_question(youngest: int, oldest: int) -> str:
     """Return the question that asks how many household members are of the surveyed ages."""
-    return _("家里 %(those)s的有几位") % {"those": _those(youngest, oldest)}
+    return _("家里 %(those)s的有几位") % {"those": _format_age_range(youngest, oldest)}
 
 
-def who_answers(youngest: int, oldest: int) -> str:
+def describe_respondent_rule(youngest: int, oldest: int) -> str:
     """Return the instruction that the member with the next birthday answers, not whoever opens the door."""
-    return _("请家里 %(those)s、下一个过生日的那位来答。") % {"those": _those(youngest, oldest)}
+    return _("请家里 %(those)s、下一个过生日的那位来答。") % {"those": _format_age_range(youngest, oldest)}
 
 
-def is_typo(was: str, now: str) -> bool:
+def is_typo_correction(was: str, now: str) -> bool:
     """Return whether two wordings differ in so few characters that the question is still the same.
 
-    >>> is_typo("您家几口人?", "您家有几口人？"), is_typo("要不要食堂？", "您最怕什么，为什么怕？")
+    >>> is_typo_correction("您家几口人?", "您家有几口人？"), is_typo_correction("要不要食堂？", "您最怕什么，为什么怕？")
     (True, False)
     """
     blocks = SequenceMatcher(None, was, now, autojunk=False).get_matching_blocks()
     return bool(now.strip()) and max(len(was), len(now)) - sum(block.size for block in blocks) <= min(
-        TYPO, len(was) // 3
+        MAX_TYPO_CHARACTERS, len(was) // 3
     )

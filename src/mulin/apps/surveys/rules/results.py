@@ -12,14 +12,14 @@ from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.engines import sample
 
-K = 10  # fewer people than this are not shown apart
-MERGED = "*"  # groups too small to stand alone, taken together
-SINGLE = 10  # so many different numbers are shown one by one, if enough said each
+MIN_CELL_SIZE = 10  # fewer people than this are not shown apart
+MERGED_GROUP = "*"  # groups too small to stand alone, taken together
+MAX_UNBANDED_VALUES = 10  # so many different numbers are shown one by one, if enough said each
 BANDS = 5
 
 
 @dataclass(frozen=True)
-class Given:
+class CountedAnswer:
     """One answer as it enters a survey's results.
 
     `adults` are the people it represents where people are counted. `weight` is in millionths of the mean,
@@ -36,7 +36,7 @@ class Given:
 
 
 @dataclass(frozen=True)
-class Known:
+class PopulationTotals:
     """The known totals for weighting: households by stratum, and figures by community and age group.
 
     `figures` are of people or of households, as the survey counts; households have no age group.
@@ -46,7 +46,7 @@ class Known:
     households: Mapping[str, int]
 
 
-def weigh(given: Sequence[Given], known: Known) -> tuple[sample.Weights, list[int]]:
+def compute_answer_weights(given: Sequence[CountedAnswer], known: PopulationTotals) -> tuple[sample.Weights, list[int]]:
     """Return each answer's weight, and the part of its stratum that did not answer, in millionths.
 
     A weight is the stratum's households divided by those that answered, times the people the answer
@@ -56,7 +56,7 @@ def weigh(given: Sequence[Given], known: Known) -> tuple[sample.Weights, list[in
     # The least common multiple of the strata's answer counts keeps every base weight an integer.
     scale = 1
     for count in answered.values():
-        scale *= count // _common(scale, count)
+        scale *= count // _compute_gcd(scale, count)
     base = [known.households.get(one.stratum, 1) * (scale // answered[one.stratum]) * one.adults for one in given]
     by_age: Counter[str] = Counter()
     by_place: Counter[str] = Counter()
@@ -75,14 +75,18 @@ def weigh(given: Sequence[Given], known: Known) -> tuple[sample.Weights, list[in
     return sample.weigh(base, margins), unseen
 
 
-def _common(first: int, second: int) -> int:
+def _compute_gcd(first: int, second: int) -> int:
     while second:
         first, second = second, first % second
     return first
 
 
-def together(
-    asked: Sequence[Question], given: Sequence[Given], groups: Mapping[str, Callable[[Given], str]], *, weighted: bool
+def tabulate_all_questions(
+    asked: Sequence[Question],
+    given: Sequence[CountedAnswer],
+    groups: Mapping[str, Callable[[CountedAnswer], str]],
+    *,
+    weighted: bool,
 ) -> list[dict[str, Any]]:
     """Tabulate all questions so that none reveals what another suppresses.
 
@@ -91,14 +95,14 @@ def together(
     """
     found: dict[str, dict[str, Any]] = {}
     for one in asked:
-        plain = question(one, given, groups, weighted=weighted)
+        plain = tabulate_question(one, given, groups, weighted=weighted)
         if one.when:
-            plain = _behind(plain, found[one.when], one.among)
+            plain = _suppress_dependent_results(plain, found[one.when], one.among)
         found[one.key] = plain
     return list(found.values())
 
 
-def _behind(plain: dict[str, Any], earlier: dict[str, Any], among: Sequence[int]) -> dict[str, Any]:
+def _suppress_dependent_results(plain: dict[str, Any], earlier: dict[str, Any], among: Sequence[int]) -> dict[str, Any]:
     rows = earlier["rows"]
     if not rows or any(rows[number - 1]["count"] < 0 for number in among):
         return {"key": plain["key"], "kind": plain["kind"], "n": -1, "rows": []}
@@ -115,41 +119,44 @@ def _behind(plain: dict[str, Any], earlier: dict[str, Any], among: Sequence[int]
 Option = tuple[str, Callable[[Sequence[int]], bool]]
 
 
-def options(asked: Question, answers: Sequence[Sequence[int]]) -> list[Option]:
+def list_counted_options(asked: Question, answers: Sequence[Sequence[int]]) -> list[Option]:
     """Return the categories counted for a question, each with a test of whether an answer falls in it."""
     if asked.kind == rules.NUMBER:
-        return [(label, _between(low, high)) for label, low, high in bands([row[0] for row in answers])]
+        return [
+            (label, _match_in_range(low, high))
+            for label, low, high in group_numbers_into_bands([row[0] for row in answers])
+        ]
     if asked.kind == rules.SCALE:
-        return [(str(step), _has(step)) for step in range(1, asked.top + 1)]
+        return [(str(step), _match_chosen(step)) for step in range(1, asked.top + 1)]
     first = asked.kind == rules.RANK
-    return [(text, _first(n) if first else _has(n)) for n, text in enumerate(asked.options, 1)]
+    return [(text, _match_ranked_first(n) if first else _match_chosen(n)) for n, text in enumerate(asked.options, 1)]
 
 
-def _has(number: int) -> Callable[[Sequence[int]], bool]:
+def _match_chosen(number: int) -> Callable[[Sequence[int]], bool]:
     return lambda row: number in row
 
 
-def _first(number: int) -> Callable[[Sequence[int]], bool]:
+def _match_ranked_first(number: int) -> Callable[[Sequence[int]], bool]:
     return lambda row: row[0] == number
 
 
-def _between(low: int, high: int) -> Callable[[Sequence[int]], bool]:
+def _match_in_range(low: int, high: int) -> Callable[[Sequence[int]], bool]:
     return lambda row: low <= row[0] <= high
 
 
-def bands(numbers: Sequence[int], least: int = K) -> list[tuple[str, int, int]]:
+def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE) -> list[tuple[str, int, int]]:
     """Group numeric answers into bands of a minimum size, about five bands if there are many values.
 
     The ends are open, so that nobody's extreme number is said. Where only one band would be left of different numbers
     there is none.
 
-    >>> bands([1, 2, 2], 1)
+    >>> group_numbers_into_bands([1, 2, 2], 1)
     [('1', 1, 1), ('2', 2, 2)]
-    >>> bands([0] * 10 + [1] * 3 + [2] * 8 + [40], 10)
+    >>> group_numbers_into_bands([0] * 10 + [1] * 3 + [2] * 8 + [40], 10)
     [('0', 0, 0), ('≥1', 1, 40)]
     """
     tally = sorted(Counter(numbers).items())
-    wanted = max(least, len(numbers) // BANDS) if len(tally) > SINGLE else least
+    wanted = max(least, len(numbers) // BANDS) if len(tally) > MAX_UNBANDED_VALUES else least
     found: list[list[int]] = []  # low, high, how many
     for number, count in tally:
         if found and found[-1][2] < wanted:
@@ -162,16 +169,21 @@ def bands(numbers: Sequence[int], least: int = K) -> list[tuple[str, int, int]]:
     if len(found) == 1 and len(tally) > 1:
         return []
     last = len(found) - 1
-    return [(_band(low, high, first=not n, last=n == last), low, high) for n, (low, high, _n) in enumerate(found)]
+    return [
+        (_format_band_label(low, high, first=not n, last=n == last), low, high)
+        for n, (low, high, _n) in enumerate(found)
+    ]
 
 
-def _band(low: int, high: int, *, first: bool, last: bool) -> str:
+def _format_band_label(low: int, high: int, *, first: bool, last: bool) -> str:
     if low == high:
         return str(low)
     return f"≤{high}" if first else f"≥{low}" if last else f"{low}-{high}"
 
 
-def _row(label: str, given: Sequence[Given], chosen: Sequence[bool], *, weighted: bool) -> dict[str, Any]:
+def _build_share_row(
+    label: str, given: Sequence[CountedAnswer], chosen: Sequence[bool], *, weighted: bool
+) -> dict[str, Any]:
     count = sum(chosen)
     if not weighted:
         return {"label": label, "count": count, "permille": (2000 * count + len(given)) // (2 * len(given))}
@@ -187,77 +199,94 @@ def _row(label: str, given: Sequence[Given], chosen: Sequence[bool], *, weighted
     }
 
 
-def _hidden(label: str) -> dict[str, Any]:
+def _build_suppressed_row(label: str) -> dict[str, Any]:
     return {"label": label, "count": -1}
 
 
-def question(
-    asked: Question, given: Sequence[Given], groups: Mapping[str, Callable[[Given], str]], *, weighted: bool
+def tabulate_question(
+    asked: Question,
+    given: Sequence[CountedAnswer],
+    groups: Mapping[str, Callable[[CountedAnswer], str]],
+    *,
+    weighted: bool,
 ) -> dict[str, Any]:
     """Tabulate one question: the number of answers, each option's share, and tables by group.
 
-    With fewer than `K` answers the result says only that there were too few.
+    With fewer than `MIN_CELL_SIZE` answers the result says only that there were too few.
     """
     rows = [one for one in given if one.values.get(asked.key)]
-    plain: dict[str, Any] = {"key": asked.key, "kind": asked.kind, "n": len(rows) if len(rows) >= K else -1, "rows": []}
-    if len(rows) < K:
+    plain: dict[str, Any] = {
+        "key": asked.key,
+        "kind": asked.kind,
+        "n": len(rows) if len(rows) >= MIN_CELL_SIZE else -1,
+        "rows": [],
+    }
+    if len(rows) < MIN_CELL_SIZE:
         return plain
     if asked.kind == rules.AGREE:
-        return plain | {"statements": [_statement(asked, place, rows, weighted=weighted) for place in range(asked.top)]}
+        return plain | {
+            "statements": [_tabulate_statement(asked, place, rows, weighted=weighted) for place in range(asked.top)]
+        }
     if asked.kind == rules.BUDGET:
-        return _budget(asked, rows, deciding=weighted)
+        return _tabulate_budget_question(asked, rows, deciding=weighted)
     counted = [
         (label, [picks(one.values[asked.key]) for one in rows])
-        for label, picks in options(asked, [one.values[asked.key] for one in rows])
+        for label, picks in list_counted_options(asked, [one.values[asked.key] for one in rows])
     ]
     if asked.kind == rules.MANY:
-        off = [not _shows(sum(chosen), len(rows)) for _label, chosen in counted]
+        off = [not _may_show_count(sum(chosen), len(rows)) for _label, chosen in counted]
     else:
-        off = sample.cover_list([sum(chosen) for _label, chosen in counted], K)
+        off = sample.cover_list([sum(chosen) for _label, chosen in counted], MIN_CELL_SIZE)
     for (label, chosen), hide in zip(counted, off, strict=True):
-        plain["rows"].append(_hidden(label) if hide else _row(label, rows, chosen, weighted=weighted))
+        plain["rows"].append(
+            _build_suppressed_row(label) if hide else _build_share_row(label, rows, chosen, weighted=weighted)
+        )
     if weighted:
         plain["by"] = {
             name: table
             for name, group in groups.items()
-            if (table := _by(asked, rows, counted, off, group)) is not None
+            if (table := _tabulate_by_group(asked, rows, counted, off, group)) is not None
         }
     return plain
 
 
-def _statement(asked: Question, place: int, given: Sequence[Given], *, weighted: bool) -> dict[str, Any]:
+def _tabulate_statement(
+    asked: Question, place: int, given: Sequence[CountedAnswer], *, weighted: bool
+) -> dict[str, Any]:
     """Tabulate one statement as a question of its own, never by group."""
     key = f"{asked.key}.{place + 1}"
     said = [replace(one, values={key: [answer]}) for one in given if (answer := one.values[asked.key][place])]
-    plain = question(Question(key, rules.ONE, "", agreeing.ANSWERS), said, {}, weighted=weighted)
-    found = agreeing.verdict([one.values[key][0] for one in said], [one.weight if weighted else 1 for one in said])
-    return plain | {"verdict": found if len(said) >= K else agreeing.FEW}
+    plain = tabulate_question(Question(key, rules.ONE, "", agreeing.ANSWERS), said, {}, weighted=weighted)
+    found = agreeing.classify_agreement(
+        [one.values[key][0] for one in said], [one.weight if weighted else 1 for one in said]
+    )
+    return plain | {"verdict": found if len(said) >= MIN_CELL_SIZE else agreeing.FEW}
 
 
-def _budget(asked: Question, given: Sequence[Given], *, deciding: bool) -> dict[str, Any]:
+def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *, deciding: bool) -> dict[str, Any]:
     """Tabulate a budget question's ticks as unweighted votes; answers outside the sample decide nothing."""
-    plain = question(replace(asked, kind=rules.MANY), given, {}, weighted=False) | {"kind": asked.kind}
+    plain = tabulate_question(replace(asked, kind=rules.MANY), given, {}, weighted=False) | {"kind": asked.kind}
     if deciding:
         hidden = {number for number, row in enumerate(plain["rows"], 1) if row["count"] < 0}
-        plain["budget"] = spending.decided(asked, [one.values[asked.key] for one in given], hidden)
+        plain["budget"] = spending.allocate_survey_budget(asked, [one.values[asked.key] for one in given], hidden)
     return plain
 
 
-def _shows(count: int, whole: int) -> bool:
+def _may_show_count(count: int, whole: int) -> bool:
     """Return whether a multi-select count may be shown: choosers and the rest are each zero or enough."""
-    return all(part == 0 or part >= K for part in (count, whole - count))
+    return all(part == 0 or part >= MIN_CELL_SIZE for part in (count, whole - count))
 
 
-def _by(
+def _tabulate_by_group(
     asked: Question,
-    rows: Sequence[Given],
+    rows: Sequence[CountedAnswer],
     counted: Sequence[tuple[str, Sequence[bool]]],
     off: Sequence[bool],
-    group: Callable[[Given], str],
+    group: Callable[[CountedAnswer], str],
 ) -> dict[str, Any] | None:
     """Tabulate weighted shares by group, with suppressed cells as -1; None if nothing can be shown."""
-    merged = merge([group(one) for one in rows])
-    names = sorted(set(merged), key=lambda name: (name == MERGED, name))
+    merged = merge_small_groups([group(one) for one in rows])
+    names = sorted(set(merged), key=lambda name: (name == MERGED_GROUP, name))
     if len(names) < 2:
         return None
     lines = [(label, chosen) for (label, chosen), hide in zip(counted, off, strict=True) if not hide]
@@ -265,10 +294,10 @@ def _by(
     table = [[sum(chosen[place] for place in mine) for mine in members] for _label, chosen in lines]
     sizes = [len(mine) for mine in members]
     if asked.kind == rules.MANY:
-        hidden: list[list[bool]] | None = [_several(line, sizes) for line in table]
+        hidden: list[list[bool]] | None = [_mask_multi_select_cells(line, sizes) for line in table]
     else:
         rest = [size - sum(line[c] for line in table) for c, size in enumerate(sizes)]
-        covered = sample.cover_table([*table, rest] if any(rest) else table, K)
+        covered = sample.cover_table([*table, rest] if any(rest) else table, MIN_CELL_SIZE)
         hidden = covered[: len(table)] if covered is not None else None
     if hidden is None:
         return None
@@ -282,32 +311,32 @@ def _by(
     return {"groups": names, "n": sizes, "labels": [label for label, _chosen in lines], "cells": cells}
 
 
-def _several(line: Sequence[int], sizes: Sequence[int]) -> list[bool]:
+def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[bool]:
     """Choose a multi-select option's cells to suppress: small ones, and more so that none can be derived."""
-    hidden = {place for place, count in enumerate(line) if not _shows(count, sizes[place])}
+    hidden = {place for place, count in enumerate(line) if not _may_show_count(count, sizes[place])}
     others = sorted((count, place) for place, count in enumerate(line) if place not in hidden and count > 0)
-    while hidden and others and _told(line, sizes, hidden):
+    while hidden and others and _can_derive_hidden_cells(line, sizes, hidden):
         hidden.add(others.pop(0)[1])
-    if hidden and _told(line, sizes, hidden):
+    if hidden and _can_derive_hidden_cells(line, sizes, hidden):
         hidden = set(range(len(line)))
     return [place in hidden for place in range(len(line))]
 
 
-def _told(line: Sequence[int], sizes: Sequence[int], hidden: set[int]) -> bool:
+def _can_derive_hidden_cells(line: Sequence[int], sizes: Sequence[int], hidden: set[int]) -> bool:
     """Return whether an option's total reveals its suppressed cells: a lone one, or too few people in all."""
     yes, whole = sum(line[place] for place in hidden), sum(sizes[place] for place in hidden)
-    return len(hidden) == 1 or min(yes, whole - yes) < K
+    return len(hidden) == 1 or min(yes, whole - yes) < MIN_CELL_SIZE
 
 
-def merge(groups: Sequence[str]) -> list[str]:
-    """Merge the groups with fewer than `K` answers, adding the next smallest until there are enough.
+def merge_small_groups(groups: Sequence[str]) -> list[str]:
+    """Merge the groups with fewer than `MIN_CELL_SIZE` answers, adding the next smallest until there are enough.
 
-    >>> merge(["a"] * 12 + ["b"] * 3 + ["c"] * 10)[11:14]
+    >>> merge_small_groups(["a"] * 12 + ["b"] * 3 + ["c"] * 10)[11:14]
     ['a', '*', '*']
     """
     sizes = Counter(groups)
-    small = {name for name, size in sizes.items() if size < K}
-    others = sorted((size, name) for name, size in sizes.items() if size >= K)
-    while small and others and sum(sizes[name] for name in small) < K:
+    small = {name for name, size in sizes.items() if size < MIN_CELL_SIZE}
+    others = sorted((size, name) for name, size in sizes.items() if size >= MIN_CELL_SIZE)
+    while small and others and sum(sizes[name] for name in small) < MIN_CELL_SIZE:
         small.add(others.pop(0)[1])
-    return [MERGED if name in small else name for name in groups]
+    return [MERGED_GROUP if name in small else name for name in groups]

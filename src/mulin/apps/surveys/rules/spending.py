@@ -14,7 +14,7 @@ from mulin.core.priorities import HIDDEN
 from mulin.engines import budget
 
 
-def announced(asked: Question) -> str:
+def describe_budget_rule(asked: Question) -> str:
     """Describe how a budget question will be decided, as the survey's page and forms state in advance."""
     money = {"money": costs.format_amount(asked.money, asked.unit)}
     if asked.rule == SHARES:
@@ -27,7 +27,9 @@ def announced(asked: Question) -> str:
     return how % money + _("只算抽到的户，一户一份，不算轻重。")
 
 
-def decided(asked: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]) -> dict[str, Any]:
+def allocate_survey_budget(
+    asked: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]
+) -> dict[str, Any]:
     """Allocate a budget by the announced rule, omitting any figure that reveals a `hidden` option's ticks."""
     prices = {str(number): cost for number, cost in enumerate(asked.costs, 1)}
     rule = budget.equal_shares if asked.rule == SHARES else budget.most_ticks
@@ -45,7 +47,7 @@ def decided(asked: Question, ballots: Sequence[Sequence[int]], hidden: Collectio
     return {"voters": found.voters, "lines": lines, "ties": [list(tie) for tie in found.ties]}
 
 
-def outcome(asked: Question, plain: dict[str, Any]) -> budget.Outcome:
+def parse_budget_outcome(asked: Question, plain: dict[str, Any]) -> budget.Outcome:
     """Convert a published budget result back to the budget engine's `Outcome`."""
     lines = tuple(budget.Line(**line | {"state": budget.State(line["state"])}) for line in plain["lines"])
     return budget.Outcome(asked.money, plain["voters"], lines, tuple(map(tuple, plain["ties"])))

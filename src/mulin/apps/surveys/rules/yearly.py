@@ -18,13 +18,13 @@ OUTCOMES = {
     "respect": Question("q3", ONE, gettext_noop("这一年找社区办事、和邻居来往，您觉得受尊重吗？"), YES_OR_NO),
     "happiness": Question("q4", ONE, gettext_noop("总的说来，您住在这里过得幸福吗？"), YES_OR_NO),
 }
-LIVED = Question(
+RESIDENCE_QUESTION = Question(
     "q5", ONE, gettext_noop("您在这里住了多久？"), (gettext_noop("不到五年"), gettext_noop("五年或者更久"))
 )
-LAND = Question(
+LAND_QUESTION = Question(
     "q6",
     ONE,
     gettext_noop("您家的地被征用了吗？"),
     (gettext_noop("征用了，没有地了"), gettext_noop("还有地"), gettext_noop("本来就没有地")),
 )
-QUESTIONS = (*OUTCOMES.values(), LIVED, LAND)
+QUESTIONS = (*OUTCOMES.values(), RESIDENCE_QUESTION, LAND_QUESTION)

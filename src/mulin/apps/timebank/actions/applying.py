@@ -9,11 +9,17 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import book
 from mulin.apps.timebank.actions import closing, notices, redeeming
-from mulin.apps.timebank.actions.accounts import VERB, balance, carry_out, holder_of, need_here
+from mulin.apps.timebank.actions.accounts import (
+    KEEPER_PERMISSION,
+    get_account_balance,
+    get_or_open_account,
+    post_or_refuse,
+    require_still_resident,
+)
 from mulin.apps.timebank.models import Application, Relation
-from mulin.apps.timebank.queries.statement import expired
-from mulin.apps.timebank.rules.people import known_as, took_part
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.queries.statement import compute_expired_minutes
+from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -24,11 +30,11 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command
 
 Kind, State = Application.Kind, Application.State
-SETTLING = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})  # what is done with a card, not by whose it is
+SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})  # what is done with a card, not by whose it is
 MOST_OPEN = 5  # of one person at the same time
 
 
-def apply(
+def create_card_application(
     *,
     person: Person,
     kind: str,
@@ -42,10 +48,10 @@ def apply(
     key: str = "",
 ) -> Application:
     """Record an application to change a time-bank card; somebody who did not enter it decides."""
-    if str(person.uuid) != by.person or kind in SETTLING:
-        require_permission_at(by, VERB, person.place_path)
+    if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
+        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
     require(kind in Kind.values, _("请选要做什么。"))
-    _need_here(kind, person, to)
+    _require_resident_for_kind(kind, person, to)
     require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
     if kind == Kind.GIFT or to is not None:
         require(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
@@ -57,7 +63,7 @@ def apply(
         if Application.objects.filter(person=person, state=State.ASKED).count() >= MOST_OPEN:
             raise Refusal(_("已经有好几件在等，社区正在看，请等一等。"))
         if kind == Kind.REDEEM:
-            redeeming.need_hours(person, minutes, now)
+            redeeming.require_spendable_minutes(person, minutes, now)
         row = Application.objects.create(
             kind=kind,
             person=person,
@@ -68,97 +74,101 @@ def apply(
             words=collapse_whitespace(words)[:200],
             service=service,
             asked_at=now,
-            entered_by=known_as(by),
+            entered_by=get_ledger_identity(by),
         )
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
-def _need_here(kind: str, person: Person, to: Person | None) -> None:
+def _require_resident_for_kind(kind: str, person: Person, to: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
-    if kind in SETTLING:
+    if kind in SETTLEMENT_KINDS:
         require(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
     else:
-        need_here(person, to)
+        require_still_resident(person, to)
 
 
-def had_part(row: Application, by: Viewer) -> bool:
+def is_involved_in_application(row: Application, by: Viewer) -> bool:
     """Return whether the viewer entered an application, made it or would receive its hours."""
     to = str(row.to.uuid) if row.to else ""
-    return took_part(by, {row.entered_by, str(row.person.uuid), to})
+    return is_participant(by, {row.entered_by, str(row.person.uuid), to})
 
 
-def _taken(row: Application, by: Viewer) -> Application:
+def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
     rows = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
     row = rows.get(pk=row.pk)
-    gate.require_permission(by, VERB, row)
-    if row.state == State.ASKED and had_part(row, by):
+    gate.require_permission(by, KEEPER_PERMISSION, row)
+    if row.state == State.ASKED and is_involved_in_application(row, by):
         raise Refusal(_("这件事是您记的，或者和您有关，要请另一位同事来定。"))
     return row
 
 
-def _movement(row: Application, by: Viewer, now: datetime) -> Command:
-    hers = holder_of(row.person, by=by, now=now).account
+def _build_transfer_command(row: Application, by: Viewer, now: datetime) -> Command:
+    hers = get_or_open_account(row.person, by=by, now=now).account
     src, dst = hers, book.ISSUE
     if row.kind == Kind.GRANT:
         src, dst = book.POOL, hers
-        left = balance(book.POOL)
+        left = get_account_balance(book.POOL)
         if left < row.minutes:
-            raise Refusal(_("公益时间池里只有 %(left)s，不够这一笔。") % {"left": spoken(left)})
+            raise Refusal(_("公益时间池里只有 %(left)s，不够这一笔。") % {"left": format_minutes(left)})
     elif row.kind == Kind.WRITEOFF:
         src, dst = book.ISSUE, hers
     elif row.kind == Kind.GIFT:
         if row.to is None:
             raise Refusal(_("对方的资料已经删除，转不过去。"))
-        dst = holder_of(row.to, by=by, now=now).account
+        dst = get_or_open_account(row.to, by=by, now=now).account
     elif row.kind == Kind.LAPSE:
-        require(row.minutes <= expired(hers, now), _("过期的没有那么多了，请重新核对。"))
+        require(row.minutes <= compute_expired_minutes(hers, now), _("过期的没有那么多了，请重新核对。"))
     return Command(
         str(row.uuid),
         row.kind,
         src,
         dst,
         row.minutes,
-        at=book.seconds(now),
+        at=book.to_ledger_timestamp(now),
         made_by=row.entered_by,
-        approved_by=known_as(by),
+        approved_by=get_ledger_identity(by),
         relation=row.relation or None,
     )
 
 
-def agree(*, row: Application, by: Viewer, now: datetime) -> Application:
+def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> Application:
     """Approve an application: move the hours, close the card, or request the help that the hours redeem."""
     with transaction.atomic():
-        row = _taken(row, by)
+        row = _lock_application_for_decision(row, by)
         if row.state == State.DONE:
             return row
         require(row.state == State.ASKED, _("已经定了：没有同意。"))
-        _need_here(row.kind, row.person, row.to)
+        _require_resident_for_kind(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
-            closing.close(row=holder_of(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation)
+            closing.close_card(
+                row=get_or_open_account(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation
+            )
         elif row.kind == Kind.REDEEM:
-            holder = holder_of(row.person, by=by, now=now)
-            redeeming.redeem(holder=holder, minutes=row.minutes, service=row.service, words=row.words, by=by, now=now)
+            holder = get_or_open_account(row.person, by=by, now=now)
+            redeeming.redeem_hours(
+                holder=holder, minutes=row.minutes, service=row.service, words=row.words, by=by, now=now
+            )
         else:
-            carry_out([_movement(row, by, now)], now=now)
+            post_or_refuse([_build_transfer_command(row, by, now)], now=now)
             if row.kind == Kind.GIFT:
-                redeeming.need_covered(holder_of(row.person, by=by, now=now))
-        row.state, row.decided_at, row.decided_by = State.DONE, now, known_as(by)
+                redeeming.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
+        row.state, row.decided_at, row.decided_by = State.DONE, now, get_ledger_identity(by)
         row.save(update_fields=["state", "decided_at", "decided_by"])
-        notices.decided(row, now)
+        notices.notify_application_decided(row, now)
     return row
 
 
-def decline(*, row: Application, why: str, by: Viewer, now: datetime) -> Application:
+def decline_card_application(*, row: Application, why: str, by: Viewer, now: datetime) -> Application:
     """Decline an application with a reason that the applicant will read."""
     with transaction.atomic():
-        row = _taken(row, by)
+        row = _lock_application_for_decision(row, by)
         if row.state == State.REFUSED:
             return row
         require(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
         require(why.strip(), _("请写一句为什么，本人会看到。"))
         row.state, row.why = State.REFUSED, collapse_whitespace(why)[:200]
-        row.decided_at, row.decided_by = now, known_as(by)
+        row.decided_at, row.decided_by = now, get_ledger_identity(by)
         row.save(update_fields=["state", "why", "decided_at", "decided_by"])
-        notices.decided(row, now)
+        notices.notify_application_decided(row, now)
     return row

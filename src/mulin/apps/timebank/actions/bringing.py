@@ -12,21 +12,23 @@ State = Help.State
 WORDS = {False: "送书上门：到{}拿书", True: "上门取书：还到{}"}  # stored, as the workers read them
 
 
-def _errands(person: str, *words: str) -> QuerySet[Help]:
+def _select_delivery_errands(person: str, *words: str) -> QuerySet[Help]:
     return Help.objects.filter(served__uuid=person, service=Service.ERRANDS, words__in=words)
 
 
-def on_bringing_wanted(event: BringingWanted) -> None:
+def on_book_delivery_wanted(event: BringingWanted) -> None:
     """Create a book delivery errand unless one is already open; one trip carries all of a reader's books."""
     words = WORDS[event.back].format(event.station)
-    ahead = _errands(event.person, words).filter(state__in=(State.ASKED, State.PLANNED))
+    ahead = _select_delivery_errands(event.person, words).filter(state__in=(State.ASKED, State.PLANNED))
     if not ahead.exclude(planned_until__lt=event.at).exists():
         person = Person.objects.get(uuid=event.person)
         said = {"service": Service.ERRANDS, "words": words, "requested": True, "asked_at": event.at}
         Help.objects.create(state=State.ASKED, served=person, place_path=person.place_path, **said)
 
 
-def on_bringing_called_off(event: BringingCalledOff) -> None:
+def on_book_delivery_cancelled(event: BringingCalledOff) -> None:
     """Drop the delivery errands without a helper; a helper already found may have just made the delivery."""
-    asked = _errands(event.person, *(words.format(event.station) for words in WORDS.values())).filter(state=State.ASKED)
+    asked = _select_delivery_errands(event.person, *(words.format(event.station) for words in WORDS.values())).filter(
+        state=State.ASKED
+    )
     asked.update(state=State.DROPPED, words="", decided_at=event.at)

@@ -12,12 +12,18 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import book
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import VERB, carry_out, holders_of, need_another, reviewed
-from mulin.apps.timebank.actions.correcting import correct, correct_people
-from mulin.apps.timebank.actions.helping import need_undisputed, take
+from mulin.apps.timebank.actions.accounts import (
+    KEEPER_PERMISSION,
+    get_or_open_accounts,
+    get_review_reason,
+    post_or_refuse,
+    require_uninvolved_worker,
+)
+from mulin.apps.timebank.actions.correcting import correct_help_people, correct_help_times
+from mulin.apps.timebank.actions.helping import lock_help, require_no_objection
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.rules.people import bare, known_as, took_part
-from mulin.apps.timebank.rules.sentences import refusal
+from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant, strip_ref_prefix
+from mulin.apps.timebank.rules.sentences import describe_ledger_refusal
 from mulin.core import gate
 from mulin.core.events import HelpConfirmed
 from mulin.core.gate import Viewer
@@ -28,17 +34,17 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Policy, Refused, Result, Visit, creditable, in_force
 
 __all__ = [
-    "approve",
-    "approve_many",
-    "correct",
-    "correct_people",
-    "evidence",
-    "lapse",
-    "look_again",
+    "approve_help",
+    "approve_help_batch",
+    "build_ledger_evidence",
+    "compute_earned_minutes",
+    "correct_help_people",
+    "correct_help_times",
+    "expire_held_help",
+    "list_help_participants",
     "on_help_confirmed",
-    "parts",
-    "refuse",
-    "worth",
+    "reject_help",
+    "review_held_help",
 ]
 
 State = Help.State
@@ -64,9 +70,9 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
             planned_until=one.planned_until,
             began=one.began,
             ended=one.ended,
-            recorder=bare(one.recorder),
-            confirmer=bare(one.confirmer),
-            arranger=bare(one.arranger),
+            recorder=strip_ref_prefix(one.recorder),
+            confirmer=strip_ref_prefix(one.confirmer),
+            arranger=strip_ref_prefix(one.arranger),
         )
         for one in event.given
         if one.helper in known and one.help not in there
@@ -83,13 +89,13 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
             row.remember_participants(row.recorder, row.confirmer)
             row.helper_id, row.served_id, row.place_path = known[one.helper], known.get(one.served), one.place_path
             row.began, row.ended = one.began, one.ended
-            row.recorder, row.confirmer = bare(one.recorder), bare(one.confirmer)
+            row.recorder, row.confirmer = strip_ref_prefix(one.recorder), strip_ref_prefix(one.confirmer)
             row.state, row.approver, row.why, row.decided_at = State.CONFIRMED, "", "", None
         row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
         row.save()
 
 
-def evidence(row: Help) -> Visit:
+def build_ledger_evidence(row: Help) -> Visit:
     """Build the record of a help that the ledger checks before it credits any hours."""
     times = (row.planned_at, row.planned_from, row.planned_until, row.began, row.ended)
     return Visit(
@@ -99,43 +105,43 @@ def evidence(row: Help) -> Visit:
         str(row.served.uuid) if row.served else f"place:{row.place_path}",
         row.recorder,
         row.confirmer,
-        *(book.seconds(at) for at in times if at is not None),
+        *(book.to_ledger_timestamp(at) for at in times if at is not None),
     )
 
 
-def worth(row: Help, policies: tuple[Policy, ...] | None = None) -> int:
+def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None) -> int:
     """Return the minutes that a help may earn, from its plan, its real times and that day's rate; 0 if none."""
     if row.began is None or row.helper is None:
         return 0
-    rules = in_force(book.policies() if policies is None else policies, book.seconds(row.began))
-    minutes = (creditable(evidence(row), rules) or 0) if rules else 0
+    rules = in_force(book.list_ledger_policies() if policies is None else policies, book.to_ledger_timestamp(row.began))
+    minutes = (creditable(build_ledger_evidence(row), rules) or 0) if rules else 0
     return min(minutes, row.redeemed) if row.from_card and row.redeemed else minutes
 
 
-def parts(row: Help) -> set[str]:
+def list_help_participants(row: Help) -> set[str]:
     """Return the uuids of everybody who took part in a help and therefore must not approve it."""
     people = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
     return people | {row.arranger, row.recorder, row.confirmer, *row.earlier.split()}
 
 
-def _need_stranger(row: Help, by: Viewer, *more: str) -> None:
-    need_undisputed(row)
-    if took_part(by, parts(row) | set(more)):
+def _require_uninvolved_approver(row: Help, by: Viewer, *more: str) -> None:
+    require_no_objection(row)
+    if is_participant(by, list_help_participants(row) | set(more)):
         raise Refusal(_("您参与过这件事（安排、服务、登记或确认），要请另一位同事来审核。"))
 
 
-def _accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
+def _get_or_open_party_accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
     """Return the account numbers of the helpers and of the recipients who pay from their cards, by person id."""
     people = [row.helper for row in rows] + [row.served for row in rows if row.from_card]
-    found = holders_of([person for person in people if person is not None], by=by, now=now)
+    found = get_or_open_accounts([person for person in people if person is not None], by=by, now=now)
     return {key: holder.account for key, holder in found.items()}
 
 
-def _booking(row: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> Command:
+def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> Command:
     """Build the ledger command that credits a helper, with new hours or with hours from the recipient's card."""
     if row.helper is None:
         raise Refusal(_("志愿者已经要求删除资料，没有账户可以入账。"))
-    _need_stranger(row, by)
+    _require_uninvolved_approver(row, by)
     paid = row.from_card and row.served is not None
     return Command(
         row.key,
@@ -143,48 +149,48 @@ def _booking(row: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> 
         accounts[row.served.pk] if paid and row.served else book.ISSUE,
         accounts[row.helper.pk],
         max(1, row.minutes),  # with none the ledger says why there is none
-        at=book.seconds(now),
+        at=book.to_ledger_timestamp(now),
         made_by=row.recorder,
-        approved_by=known_as(by),
-        visit=evidence(row),
+        approved_by=get_ledger_identity(by),
+        visit=build_ledger_evidence(row),
     )
 
 
-def _excused(row: Help) -> bool:
+def _may_approve_late(row: Help) -> bool:
     """Return whether a correction, an objection or a stated reason justifies approving a help late."""
     return bool(row.turn > 1 or row.answer or row.late_why)
 
 
-def _decided(row: Help, result: Result, by: Viewer, now: datetime) -> None:
+def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -> None:
     """Copy the ledger's result onto a help row, and notify a recipient who paid from a card."""
-    row.why = reviewed([result])
+    row.why = get_review_reason([result])
     row.home_path = get_community_path(row.helper.place_path) if row.helper else ""
     row.state = State.HELD if row.why else State.CREDITED
-    row.approver, row.decided_at = known_as(by), now
+    row.approver, row.decided_at = get_ledger_identity(by), now
     if row.from_card:
-        notices.tell(row, notices.PAID, now)
+        notices.notify_help_parties(row, notices.PAID, now)
 
 
-def approve(*, row: Help, by: Viewer, now: datetime, new: bool = False) -> Help:
+def approve_help(*, row: Help, by: Viewer, now: datetime, new: bool = False) -> Help:
     """Approve a help and credit the helper's minutes; anything suspicious is held for a second review.
 
     The minutes come from the recipient's card where that was agreed, unless `new` is set because the
     recipient has too few or keeps them.
     """
     with transaction.atomic():
-        row = take(row, by, VERB)
+        row = lock_help(row, by, KEEPER_PERMISSION)
         if row.state in {State.CREDITED, State.HELD}:
             return row
         require(row.state == State.CONFIRMED, _("还没有确认，不能审核。"))
         row.from_card = row.from_card and not new
-        row.minutes = worth(row)
-        booking = _booking(row, by, now, _accounts([row], by, now))
-        _decided(row, carry_out([booking], now=now, again=_excused(row))[0], by, now)
+        row.minutes = compute_earned_minutes(row)
+        booking = _build_credit_command(row, by, now, _get_or_open_party_accounts([row], by, now))
+        _apply_ledger_result(row, post_or_refuse([booking], now=now, again=_may_approve_late(row))[0], by, now)
         row.save()
     return row
 
 
-def approve_many(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tuple[Help, str]]:
+def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tuple[Help, str]]:
     """Approve several helps in the order they were given; return those refused, each with the reason.
 
     Help that is unconfirmed or already decided is skipped.
@@ -195,85 +201,94 @@ def approve_many(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tu
         rows = Help.objects.select_for_update(of=("self",)).select_related("helper", "served").order_by("ended", "pk")
         pile = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
         for row in pile:
-            gate.require_permission(by, VERB, row)
-        accounts, policies = _accounts(pile, by, now), book.policies()
+            gate.require_permission(by, KEEPER_PERMISSION, row)
+        accounts, policies = _get_or_open_party_accounts(pile, by, now), book.list_ledger_policies()
         for row in pile:
-            row.minutes = worth(row, policies)
+            row.minutes = compute_earned_minutes(row, policies)
             try:
                 # The limit on late approval is lifted for a whole posting, so these are posted one by one.
-                if _excused(row):
-                    approve(row=row, by=by, now=now)
+                if _may_approve_late(row):
+                    approve_help(row=row, by=by, now=now)
                 else:
-                    booked.append((row, _booking(row, by, now, accounts)))
+                    booked.append((row, _build_credit_command(row, by, now, accounts)))
             except Refusal as why:
                 refused.append((row, str(why)))
         done = []
-        results = book.post([command for _row, command in booked], now=now) if booked else []
+        results = book.post_to_ledger([command for _row, command in booked], now=now) if booked else []
         for (row, _command), result in zip(booked, results, strict=True):
             if isinstance(result, Refused):
-                refused.append((row, refusal(result.code, result.detail)))
+                refused.append((row, describe_ledger_refusal(result.code, result.detail)))
             else:
-                _decided(row, result, by, now)
+                _apply_ledger_result(row, result, by, now)
                 done.append(row)
         bulk_save_locked_rows(done, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
     return refused
 
 
-def look_again(*, row: Help, right: bool, by: Viewer, now: datetime) -> Help:
+def review_held_help(*, row: Help, right: bool, by: Viewer, now: datetime) -> Help:
     """Settle or void a held credit after a second review by somebody uninvolved."""
     with transaction.atomic():
-        row = take(row, by, VERB)
+        row = lock_help(row, by, KEEPER_PERMISSION)
         if row.state != State.HELD:
             return row
-        _need_stranger(row, by, row.approver)
+        _require_uninvolved_approver(row, by, row.approver)
         step = Command(
             f"{row.key}:{'yes' if right else 'no'}",
             "settle" if right else "void",
             settles=row.key,
-            at=book.seconds(now),
+            at=book.to_ledger_timestamp(now),
             made_by=row.recorder,
-            approved_by=known_as(by),
+            approved_by=get_ledger_identity(by),
         )
-        carry_out([step], now=now)
+        post_or_refuse([step], now=now)
         row.state = State.CREDITED if right else State.REFUSED
         row.decided_at = now
         row.save(update_fields=["state", "decided_at"])
         if not right:
-            notices.tell(row, notices.REFUSED, now, why=_("看过了，不算。"))
+            notices.notify_help_parties(row, notices.REFUSED, now, why=_("看过了，不算。"))
     return row
 
 
-def refuse(*, row: Help, why: str, by: Viewer, now: datetime) -> Help:
+def reject_help(*, row: Help, why: str, by: Viewer, now: datetime) -> Help:
     """Reject a help, so that it earns nothing, with a reason that the helper will read."""
     with transaction.atomic():
-        row = take(row, by, VERB)
+        row = lock_help(row, by, KEEPER_PERMISSION)
         if row.state == State.REFUSED:
             return row
-        need_another(by, row.helper, row.served)
-        need_undisputed(row)
+        require_uninvolved_worker(by, row.helper, row.served)
+        require_no_objection(row)
         require(why.strip(), _("请填写原因，志愿者会看到。"))
         require(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
         row.state, row.why = State.REFUSED, why.strip()[:200]
-        row.approver, row.decided_at = known_as(by), now
+        row.approver, row.decided_at = get_ledger_identity(by), now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
-        notices.tell(row, notices.REFUSED, now, why=row.why)
+        notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
     return row
 
 
-def _held_too_long(before: datetime) -> QuerySet[Help]:
+def _select_help_held_before(before: datetime) -> QuerySet[Help]:
     return Help.objects.filter(state=State.HELD, decided_at__lt=before)
 
 
-def lapse(*, now: datetime) -> int:
+def expire_held_help(*, now: datetime) -> int:
     """Reject the held credits that nobody reviewed in time, and return how many."""
-    longest = max((rules.review_days for rules in book.policies()), default=0) if _held_too_long(now).exists() else 0
-    rows = list(_held_too_long(now - timedelta(days=longest))) if longest else []
+    longest = (
+        max((rules.review_days for rules in book.list_ledger_policies()), default=0)
+        if _select_help_held_before(now).exists()
+        else 0
+    )
+    rows = list(_select_help_held_before(now - timedelta(days=longest))) if longest else []
     for row in rows:
         step = Command(
-            f"{row.key}:late", "expire", settles=row.key, at=book.seconds(now), made_by="system", approved_by="system"
+            f"{row.key}:late",
+            "expire",
+            settles=row.key,
+            at=book.to_ledger_timestamp(now),
+            made_by="system",
+            approved_by="system",
         )
         with transaction.atomic():
-            carry_out([step], now=now)
+            post_or_refuse([step], now=now)
             Help.objects.filter(pk=row.pk).update(state=State.REFUSED, why=_("没有人再去看，过期了"), decided_at=now)
-            notices.tell(row, notices.REFUSED, now, why=_("没有人再去看，过期了"))
+            notices.notify_help_parties(row, notices.REFUSED, now, why=_("没有人再去看，过期了"))
     return len(rows)

@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.timebank import book
-from mulin.apps.timebank.actions.accounts import VERB, carry_out, holder_of
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_or_open_account, post_or_refuse
 from mulin.apps.timebank.models import Account, Help, Holder
-from mulin.apps.timebank.rules.people import known_as
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.rules.people import get_ledger_identity
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -22,18 +22,23 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, in_force
 
 
-def _space(heir: Holder, now: datetime) -> int | None:
+def _compute_storage_room(heir: Holder, now: datetime) -> int | None:
     """Return how many more minutes an heir may store under today's rules, or None if unlimited."""
-    rules, hers = in_force(book.policies(), book.seconds(now)), Account.objects.get(pk=heir.account)
+    rules, hers = (
+        in_force(book.list_ledger_policies(), book.to_ledger_timestamp(now)),
+        Account.objects.get(pk=heir.account),
+    )
     return None if rules is None or rules.store_cap is None else max(0, rules.store_cap - hers.posted - hers.held_in)
 
 
-def close(*, row: Holder, by: Viewer, now: datetime, heir: Person | None = None, relation: str = "") -> tuple[int, int]:
+def close_card(
+    *, row: Holder, by: Viewer, now: datetime, heir: Person | None = None, relation: str = ""
+) -> tuple[int, int]:
     """Close the card of somebody who moved away or died; return the minutes given to the heir and to the pool.
 
     Everything is posted together or not at all. What the heir may not store goes to the public pool.
     """
-    gate.require_permission(by, VERB, row)
+    gate.require_permission(by, KEEPER_PERMISSION, row)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         card = Account.objects.get(pk=row.account)
@@ -49,9 +54,9 @@ def close(*, row: Holder, by: Viewer, now: datetime, heir: Person | None = None,
             )
             raise Refusal(text % {"n": n})
         if card.owed > card.posted:
-            short = spoken(card.owed - card.posted)
+            short = format_minutes(card.owed - card.posted)
             raise Refusal(_("这张卡还欠着 %(short)s。先申请免掉，请同事同意了再注销。") % {"short": short})
-        commands, at, who = list[Command](), book.seconds(now), known_as(by)
+        commands, at, who = list[Command](), book.to_ledger_timestamp(now), get_ledger_identity(by)
 
         def say(kind: str, dst: int = 0, minutes: int = 0) -> None:
             wanted = relation if kind == "gift" else None
@@ -66,13 +71,13 @@ def close(*, row: Holder, by: Viewer, now: datetime, heir: Person | None = None,
         left, given = card.posted - card.owed, 0
         if heir is not None and left:
             require(relation, _("请选是持卡人的什么人。"))
-            other = holder_of(heir, by=by, now=now)
-            space = _space(other, now)
+            other = get_or_open_account(heir, by=by, now=now)
+            space = _compute_storage_room(other, now)
             given = left if space is None else min(left, space)
             if given:
                 say("gift", other.account, given)
         if left - given:
             say("donate", book.POOL, left - given)
         say("close")
-        carry_out(commands, now=now)
+        post_or_refuse(commands, now=now)
     return given, left - given

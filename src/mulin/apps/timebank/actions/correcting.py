@@ -10,10 +10,10 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank import book
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import VERB, carry_out, need_another
-from mulin.apps.timebank.actions.helping import need_times, take
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_or_refuse, require_uninvolved_worker
+from mulin.apps.timebank.actions.helping import lock_help, validate_help_times
 from mulin.apps.timebank.models import Help
-from mulin.apps.timebank.rules.people import known_as, took_part
+from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant
 from mulin.core.access.actions.wrong_person import record_person_correction
 from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
@@ -26,14 +26,14 @@ State = Help.State
 RECORDED = (State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED)
 
 
-def correct(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime) -> Help:
+def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime) -> Help:
     """Correct a help's times; its hours are reversed in full and it must be confirmed and approved again."""
     with transaction.atomic():
-        row = take(row, by, VERB)
-        need_times(row, began, ended, now)
+        row = lock_help(row, by, KEEPER_PERMISSION)
+        validate_help_times(row, began, ended, now)
         if (row.began, row.ended) == (began, ended):
             return row
-        _reopen(row, by, now)
+        _reopen_for_correction(row, by, now)
         record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
         record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
         row.began, row.ended = began, ended
@@ -42,14 +42,14 @@ def correct(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: dat
     return row
 
 
-def correct_people(*, row: Help, helper: Person, served: Person | None, by: Viewer, now: datetime) -> Help:
+def correct_help_people(*, row: Help, helper: Person, served: Person | None, by: Viewer, now: datetime) -> Help:
     """Correct a help's helper or recipient; its hours are reversed and it must be confirmed and approved again."""
     with transaction.atomic():
-        row = take(row, by, VERB)
-        need_another(by, helper, served)
+        row = lock_help(row, by, KEEPER_PERMISSION)
+        require_uninvolved_worker(by, helper, served)
         require(helper != served, _("志愿者和服务对象不能是同一位。"))
         require((row.helper, row.served) != (helper, served), _("记的就是这两位。"))
-        _reopen(row, by, now)
+        _reopen_for_correction(row, by, now)
         for was, right in ((row.helper, helper), (row.served, served)):
             if was != right:
                 record_person_correction(what="help", was=was, right=right, path=row.place_path, by=by, now=now)
@@ -60,34 +60,34 @@ def correct_people(*, row: Help, helper: Person, served: Person | None, by: View
     return row
 
 
-def _reopen(row: Help, by: Viewer, now: datetime) -> None:
+def _reopen_for_correction(row: Help, by: Viewer, now: datetime) -> None:
     require(row.state in RECORDED, _("这一笔现在不能更正。"))
-    need_another(by, row.helper, row.served)
+    require_uninvolved_worker(by, row.helper, row.served)
     if row.objected_at is not None:
-        need_impartial(row, by)
-    reverse(row, by, now)
-    notices.tell(row, notices.CORRECTED, now)
+        require_impartial_worker(row, by)
+    reverse_help_credit(row, by, now)
+    notices.notify_help_parties(row, notices.CORRECTED, now)
     row.remember_participants(row.recorder)
-    row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, known_as(by), "", "", ""
+    row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, get_ledger_identity(by), "", "", ""
     row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
 
 
-def impartial(row: Help, by: Viewer) -> bool:
+def may_answer_objection(row: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
     sides = {str(one.uuid) for one in (row.helper, row.served) if one}
-    return not took_part(by, sides | {row.recorder, row.confirmer, row.approver})
+    return not is_participant(by, sides | {row.recorder, row.confirmer, row.approver})
 
 
-def need_impartial(row: Help, by: Viewer) -> None:
+def require_impartial_worker(row: Help, by: Viewer) -> None:
     """Refuse an actor who may not settle an objection to a help."""
-    require(impartial(row, by), _("您参与过这件事，要请另一位同事来看。"))
+    require(may_answer_objection(row, by), _("您参与过这件事，要请另一位同事来看。"))
 
 
-def reverse(row: Help, by: Viewer, now: datetime) -> None:
+def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
-        require(not took_part(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
-        at, who = book.seconds(now), known_as(by)
+        require(not is_participant(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
+        at, who = book.to_ledger_timestamp(now), get_ledger_identity(by)
         if row.state == State.HELD:
             back = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=who)
         else:
@@ -101,7 +101,7 @@ def reverse(row: Help, by: Viewer, now: datetime) -> None:
                 approved_by=who,
                 reason="correction",
             )
-        carry_out([back], now=now)
+        post_or_refuse([back], now=now)
     if row.minutes:  # the ledger knows its key, even if it was refused at the second look
         row.turn, row.minutes = row.turn + 1, 0
 
@@ -110,7 +110,7 @@ def on_visit_moved(event: VisitMoved) -> None:
     """Reverse a corrected visit's hours; it earns nothing until the right resident has confirmed it."""
     row = Help.objects.select_for_update().filter(uuid=event.help).first()
     if row is not None:
-        reverse(row, Viewer(ref=event.by, person=event.person), event.at)
+        reverse_help_credit(row, Viewer(ref=event.by, person=event.person), event.at)
         row.state, row.decided_at, row.served, row.objected_at = State.DROPPED, event.at, None, None
         row.objection, row.objection_words, row.answer = "", "", ""
         row.save()

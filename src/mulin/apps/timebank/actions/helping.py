@@ -10,11 +10,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import book
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import VERB, need_age
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_redemption_age
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.rules.laws import RECORD_DAYS, record_by
-from mulin.apps.timebank.rules.people import known_as, took_part
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_recording_deadline
+from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.language import format_short_date
@@ -30,12 +30,12 @@ from mulin.engines.ledger import in_force
 
 State = Help.State
 MOST_OPEN = 10  # asked or offered by one person at the same time
-LONGEST = timedelta(hours=12)
+MAX_HELP_DURATION = timedelta(hours=12)
 OPEN = (State.ASKED, State.OFFERED)
 
 
 @dataclass(frozen=True)
-class Plan:
+class HelpPlan:
     """The arrangement of a help: helper, recipient, service and time.
 
     Without `served` the help is for the community itself. With `from_card` the recipient pays with saved
@@ -52,25 +52,25 @@ class Plan:
     insurance: str = ""
 
 
-def take(row: Help, by: Viewer, verb: str = "read") -> Help:
+def lock_help(row: Help, by: Viewer, verb: str = "read") -> Help:
     """Lock and reload a help row; raise 404 unless the actor has the permission."""
     held = lock_row_or_404(Help, "helper", "served", pk=row.pk)
     gate.require_permission(by, verb, held)
     return held
 
 
-def need_undisputed(row: Help) -> None:
+def require_no_objection(row: Help) -> None:
     """Refuse to proceed with a help while its recipient's objection is unanswered."""
     require(row.objected_at is None, _("被帮的人说不对。先查清楚、给个答复，才能往下办。"))
 
 
-def _need_neighbours(*people: Person | None) -> None:
+def _require_current_residents(*people: Person | None) -> None:
     for person in people:
         if person is not None and person.left_on is not None:
             raise Refusal(_("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
 
 
-def ask(
+def request_or_offer_help(
     *,
     person: Person,
     service: str,
@@ -83,11 +83,11 @@ def ask(
 ) -> Help:
     """Record that somebody wants or offers help; a worker then finds a match."""
     if str(person.uuid) != by.person:
-        require_permission_at(by, VERB, person.place_path)
+        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
     require(service in Service.values, _("请选帮什么忙。"))
-    _need_neighbours(person)
+    _require_current_residents(person)
     if from_card and not offers:
-        need_age(person, now)
+        require_redemption_age(person, now)
     side = "helper" if offers else "served"
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
@@ -109,30 +109,32 @@ def ask(
     return row
 
 
-def without_rules(at: datetime) -> str:
+def describe_missing_rules(at: datetime) -> str:
     """Return a warning that no hours can be earned on a day without rules; otherwise an empty string."""
-    if in_force(book.policies(), book.seconds(at)) is not None:
+    if in_force(book.list_ledger_policies(), book.to_ledger_timestamp(at)) is not None:
         return ""
     day = {"day": format_short_date(to_local_date(at))}
     return _("%(day)s还没有时间银行的规则，帮完了也记不进卡里。请街道先把规则接上，或者约早一点。") % day
 
 
-def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = "") -> Help:
+def plan_help(
+    *, said: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
+) -> Help:
     """Arrange a help in advance, without which it earns nothing; `row` is the request or offer it fulfils."""
-    require_permission_at(by, VERB, place_path)
+    require_permission_at(by, KEEPER_PERMISSION, place_path)
     require(said.service in Service.values, _("请选帮什么忙。"))
     require(said.served is None or said.served.pk != said.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
-    _need_neighbours(said.helper, said.served)
+    _require_current_residents(said.helper, said.served)
     require(said.starts < said.ends, _("结束比开始还早，请核对时间。"))
-    require(said.ends - said.starts <= LONGEST, _("一次最多约 12 小时，请分几次约。"))
+    require(said.ends - said.starts <= MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
     require(said.starts >= now, _("时间银行只记事先约好的：开始的时间已经过了。"))
     require(
         not said.risky or collapse_whitespace(said.insurance),
         _("可能有人身危险的服务，要先给志愿者买意外险。请写上保险公司和保单号。"),
     )
     if said.from_card and said.served:
-        need_age(said.served, said.starts)
-    without = without_rules(said.starts)
+        require_redemption_age(said.served, said.starts)
+    without = describe_missing_rules(said.starts)
     require(not without, without)
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
@@ -142,9 +144,9 @@ def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | 
             asked = Help.objects.filter(state=State.ASKED, served=said.served, service=said.service)
             row = asked.order_by("pk").first() or row
         if row is not None:
-            row = take(row, by, VERB)
+            row = lock_help(row, by, KEEPER_PERMISSION)
             require(row.state in (*OPEN, State.PLANNED), _("这件事已经往下走了，不能再改。"))
-            need_undisputed(row)
+            require_no_objection(row)
         else:
             row = Help(asked_at=now)
         again = str(row.uuid) if row.state == State.PLANNED else ""
@@ -152,32 +154,38 @@ def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | 
             [availability.BusyPeriod(said.helper.pk, said.starts, said.ends)], instead_of=again
         )
         if said.from_card and row.redeemed:
-            longer = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {"time": spoken(row.redeemed)}
+            longer = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {
+                "time": format_minutes(row.redeemed)
+            }
             require(said.ends - said.starts <= timedelta(minutes=row.redeemed), longer)
         if row.pk:  # also the promise that somebody will ring to arrange it
-            notices.outdated(row, now)
+            notices.withdraw_pending_notices(row, now)
         if again:
-            notices.called_off(row, now, by=by)
+            notices.notify_help_called_off(row, now, by=by)
         row.remember_participants(row.arranger)
-        row.arranger, row.risky, row.insurance = known_as(by), said.risky, collapse_whitespace(said.insurance)[:120]
+        row.arranger, row.risky, row.insurance = (
+            get_ledger_identity(by),
+            said.risky,
+            collapse_whitespace(said.insurance)[:120],
+        )
         row.state, row.service = State.PLANNED, said.service
         row.helper, row.served, row.place_path = said.helper, said.served, place_path
         row.planned_at, row.planned_from, row.planned_until = now, said.starts, said.ends
         row.from_card = said.from_card and said.served is not None
         row.save()
-        notices.planned(row, now, by=by)
+        notices.notify_help_planned(row, now, by=by)
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
-def need_times(row: Help, began: datetime, ended: datetime, now: datetime) -> None:
+def validate_help_times(row: Help, began: datetime, ended: datetime, now: datetime) -> None:
     """Refuse times at which a help cannot have been given.
 
     They must be past, overlap the agreed time, and not follow either side's departure or death.
     """
     require(began < ended, _("结束比开始还早，请核对时间。"))
     require(ended <= now, _("还没有到结束的时间，帮完了再记。"))
-    require(ended - began <= LONGEST, _("一次帮忙最多记 12 小时，请核对时间。"))
+    require(ended - began <= MAX_HELP_DURATION, _("一次帮忙最多记 12 小时，请核对时间。"))
     met = (row.planned_from is None or row.planned_from < ended) and (
         row.planned_until is None or began < row.planned_until
     )
@@ -188,7 +196,7 @@ def need_times(row: Help, began: datetime, ended: datetime, now: datetime) -> No
             raise Refusal(_("%(name)s从%(day)s起不在这里住了，那以后的帮忙不能记。请核对日子。") % said)
 
 
-def given(
+def record_help_given(
     *, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime, signed: bool = False, late_why: str = ""
 ) -> Help:
     """Record when a help was really given; `signed` means that the recipient signed the paper slip.
@@ -198,20 +206,20 @@ def given(
     """
     helps = bool(by.person) and row.helper is not None and str(row.helper.uuid) == by.person
     with transaction.atomic():
-        row = take(row, by, "read" if helps else VERB)
+        row = lock_help(row, by, "read" if helps else KEEPER_PERMISSION)
         if row.state in {State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED}:
             same = (row.began, row.ended) == (began, ended)
             require(same, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
             return row
         require(row.state == State.PLANNED, _("这件事没有约好，或者已经取消。"))
-        need_times(row, began, ended, now)
-        own = took_part(by, {str(one.uuid) for one in (row.helper, row.served) if one})
-        if to_local_date(now) > record_by(to_local_date(ended)):
+        validate_help_times(row, began, ended, now)
+        own = is_participant(by, {str(one.uuid) for one in (row.helper, row.served) if one})
+        if to_local_date(now) > compute_recording_deadline(to_local_date(ended)):
             late = _("帮完已经过了 %(n)s 个工作日。要由社工写明为什么晚了，才能补记。") % {"n": RECORD_DAYS}
             require(collapse_whitespace(late_why) and not own, late)
             row.late_why = collapse_whitespace(late_why)[:200]
-        notices.outdated(row, now)
-        row.began, row.ended, row.recorder = began, ended, known_as(by)
+        notices.withdraw_pending_notices(row, now)
+        row.began, row.ended, row.recorder = began, ended, get_ledger_identity(by)
         row.state = State.GIVEN
         # A signature counts as confirmation only when somebody uninvolved has seen the slip.
         if signed and not own and row.served is not None:
@@ -220,53 +228,53 @@ def given(
     return row
 
 
-def confirm(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - as every action is called
+def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - as every action is called
     """Record that a help took place, confirmed by the recipient or by a worker who asked or was there."""
     served = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = take(row, by, "read" if served else VERB)
+        row = lock_help(row, by, "read" if served else KEEPER_PERMISSION)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
         require(row.state == State.GIVEN, _("还没有人说帮完了。"))
         helper = str(row.helper.uuid) if row.helper else ""
-        need_undisputed(row)
-        if took_part(by, {helper, row.recorder}):
+        require_no_objection(row)
+        if is_participant(by, {helper, row.recorder}):
             raise Refusal(_("要由帮忙的人和记录的人以外的人来确认。"))
-        row.state, row.confirmer = State.CONFIRMED, known_as(by)
+        row.state, row.confirmer = State.CONFIRMED, get_ledger_identity(by)
         row.save(update_fields=["state", "confirmer"])
     return row
 
 
-def drop(*, row: Help, by: Viewer, now: datetime, helper_only: bool = False) -> Help:
+def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = False) -> Help:
     """Cancel a help that is no longer wanted or came to nothing.
 
     If it is the helper who drops out (in person, or `helper_only` at the counter), the request stays open.
     """
     with transaction.atomic():
-        row = take(row, by)
+        row = lock_help(row, by)
         if row.state == State.DROPPED:
             return row
         require(row.state in (*OPEN, State.PLANNED), _("已经帮完了，不能取消。"))
-        need_undisputed(row)
+        require_no_objection(row)
         helps = row.helper is not None and str(row.helper.uuid) == by.person
-        call_off(row, still_wanted=helper_only or (helps and row.requested), by=by, now=now)
+        call_off_help(row, still_wanted=helper_only or (helps and row.requested), by=by, now=now)
         if row.state == State.DROPPED:
             row.words = ""
             row.save(update_fields=["words"])
     return row
 
 
-def call_off(row: Help, *, still_wanted: bool, by: Viewer, now: datetime) -> None:
+def call_off_help(row: Help, *, still_wanted: bool, by: Viewer, now: datetime) -> None:
     """Notify both sides, then drop a help or reopen it for another helper. The caller checks the permission."""
-    notices.outdated(row, now)
+    notices.withdraw_pending_notices(row, now)
     if still_wanted and row.state == State.PLANNED and row.served is not None:
-        notices.called_off(row, now, by=by, still_wanted=True)
+        notices.notify_help_called_off(row, now, by=by, still_wanted=True)
         row.state, row.helper, row.insurance, row.requested = State.ASKED, None, "", True
         row.planned_at = row.planned_from = row.planned_until = None
     else:
         if row.state == State.PLANNED:
-            notices.called_off(row, now, by=by)
+            notices.notify_help_called_off(row, now, by=by)
         else:
-            notices.tell(row, notices.NOBODY, now, by=by)
+            notices.notify_help_parties(row, notices.NOBODY, now, by=by)
         row.state, row.decided_at = State.DROPPED, now
     row.save()

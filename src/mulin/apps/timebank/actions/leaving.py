@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.helping import OPEN, call_off
+from mulin.apps.timebank.actions.helping import OPEN, call_off_help
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed
 from mulin.core.gate import SYSTEM
@@ -22,7 +22,7 @@ from mulin.core.refusals import Refusal
 State = Help.State
 
 
-def part(*, now: datetime) -> int:
+def cancel_help_of_departed(*, now: datetime) -> int:
     """Cancel the future help of people who moved away or died, on either side; return how many.
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
@@ -33,13 +33,13 @@ def part(*, now: datetime) -> int:
     for row in rows:
         wanted = row.requested and row.served is not None and row.served.left_on is None
         with transaction.atomic():
-            call_off(row, still_wanted=wanted, by=SYSTEM, now=now)
+            call_off_help(row, still_wanted=wanted, by=SYSTEM, now=now)
     return len(rows)
 
 
 def on_person_stayed(event: PersonStayed) -> None:
     """Restore the help that a mistaken departure cancelled, unless its time has passed or been taken."""
-    _keep_card(event)
+    _withdraw_card_closure(event)
     hers = Q(helper__uuid=event.person) | Q(served__uuid=event.person)
     dropped = Help.objects.filter(hers, state=State.DROPPED, decided_at=event.left_at)
     gone = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
@@ -52,17 +52,17 @@ def on_person_stayed(event: PersonStayed) -> None:
                     [availability.BusyPeriod(row.helper_id, row.planned_from, row.planned_until)]
                 )
                 row.state = State.PLANNED
-                notices.outdated(row, event.at)
-                notices.planned(row, event.at)
+                notices.withdraw_pending_notices(row, event.at)
+                notices.notify_help_planned(row, event.at)
         if row.state == State.DROPPED and row.requested:
             row.state, row.decided_at = State.PLANNED, None
-            call_off(row, still_wanted=True, by=SYSTEM, now=event.at)
+            call_off_help(row, still_wanted=True, by=SYSTEM, now=event.at)
         elif row.state != State.DROPPED:
             row.decided_at = None
             row.save(update_fields=["state", "decided_at"])
 
 
-def _keep_card(event: PersonStayed) -> None:
+def _withdraw_card_closure(event: PersonStayed) -> None:
     """Withdraw an application to close the person's card, as its decider may not know of the mistake."""
     asked = Application.objects.filter(person__uuid=event.person, state=Application.State.ASKED)
     with override("zh-hans"):
@@ -86,4 +86,4 @@ def on_people_moved(event: PeopleMoved) -> None:
 
 def on_person_left(event: PersonLeft) -> None:
     """Cancel the future help of a person who moved away or died."""
-    part(now=event.at)
+    cancel_help_of_departed(now=event.at)

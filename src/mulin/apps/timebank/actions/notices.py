@@ -17,7 +17,7 @@ from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.personal import PersonalNote
 from mulin.core.records.days import ZONE, to_local_date
 
-Texts = tuple[str | Promise, str | Promise]  # for the one served, and for the helper
+TextsBySide = tuple[str | Promise, str | Promise]  # for the one served, and for the helper
 _ANSWER = gettext_lazy("%(when)s 的帮忙，社区查过了：%(why)s")
 _CORRECTED = gettext_lazy("%(when)s 的帮忙记错了，已经更正，时间照改好的重新算。")
 NOBODY = gettext_lazy("您请人帮忙的事，这次没有安排成。卡里的时间没有动。"), ""
@@ -44,17 +44,17 @@ TO_HELPER = DateWordingStyle(
 )
 
 
-def about(row: Help | Application) -> str:
+def build_notice_reference(row: Help | Application) -> str:
     """Return the reference under which notifications about a help or an application are filed."""
     return personal.format_arrangement_reference("AX", row.uuid)
 
 
-def outdated(row: Help, now: datetime) -> None:
+def withdraw_pending_notices(row: Help, now: datetime) -> None:
     """Withdraw the unsent notifications about a help."""
-    personal.withdraw_pending_notes([about(row)], now=now)
+    personal.withdraw_pending_notes([build_notice_reference(row)], now=now)
 
 
-def tell(row: Help, texts: Texts, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
+def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
     """Notify a help's recipient and helper, except whichever of them is the actor."""
     at = row.planned_from or row.asked_at
     with override("zh-hans"):
@@ -67,11 +67,13 @@ def tell(row: Help, texts: Texts, now: datetime, *, by: Viewer = SYSTEM, why: st
         }
         sides = zip((row.served, row.helper), map(str, texts), strict=True)
         personal.queue_personal_notes(
-            [PersonalNote(who, about(row), text % facts) for who, text in sides if who and text], by=by, now=now
+            [PersonalNote(who, build_notice_reference(row), text % facts) for who, text in sides if who and text],
+            by=by,
+            now=now,
         )
 
 
-def _announce(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") -> None:
+def _announce_help(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") -> None:
     if row.planned_from is None or row.helper is None:
         return
     with override("zh-hans"):
@@ -87,23 +89,25 @@ def _announce(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") 
             )
             notices.append(
                 DateChangeNotice(
-                    direct.build_person_addressee(person), AppointmentSubject(about(row), style, service), change
+                    direct.build_person_addressee(person),
+                    AppointmentSubject(build_notice_reference(row), style, service),
+                    change,
                 )
             )
     appointments.announce_date_changes(notices, now=now, by=by)
 
 
-def planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
+def notify_help_planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Tell both sides of a help who comes and when."""
-    _announce(row, now, by, on=True)
+    _announce_help(row, now, by, on=True)
 
 
-def called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
+def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
     """Tell both sides that a help is cancelled; if it is rearranged before they hear, they get only the change."""
-    _announce(row, now, by, on=False, why="约的人来不了了，社区再给您找人" if still_wanted else "")
+    _announce_help(row, now, by, on=False, why="约的人来不了了，社区再给您找人" if still_wanted else "")
 
 
-def decided(row: Application, now: datetime) -> None:
+def notify_application_decided(row: Application, now: datetime) -> None:
     """Tell an applicant the decision, and a receiving relative that the hours have arrived."""
     with override("zh-hans"):
         facts = {"what": row.get_kind_display(), "state": row.get_state_display(), "why": row.why}
@@ -111,13 +115,13 @@ def decided(row: Application, now: datetime) -> None:
         done = row.state == Application.State.DONE
         if done and row.kind == Application.Kind.REDEEM:
             text = _("您要兑换的服务，社区正在找人。帮完了才从卡里扣时间。")
-        notes = [PersonalNote(row.person, about(row), text)]
+        notes = [PersonalNote(row.person, build_notice_reference(row), text)]
         if done and row.to:
-            notes.append(PersonalNote(row.to, about(row), _("亲属把存的时间转到了您的爱心储蓄卡里。")))
+            notes.append(PersonalNote(row.to, build_notice_reference(row), _("亲属把存的时间转到了您的爱心储蓄卡里。")))
     personal.queue_personal_notes(notes, now=now)
 
 
-def replaced(holder: Holder, now: datetime) -> None:
+def notify_card_replaced(holder: Holder, now: datetime) -> None:
     """Tell a holder that the card was replaced, in case somebody else reported it lost."""
     with override("zh-hans"):
         text = _("您的爱心储蓄卡挂失了，存的时间都在。新卡请到社区窗口拿。")

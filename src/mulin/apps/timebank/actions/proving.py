@@ -9,9 +9,9 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank.actions.accounts import VERB
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
 from mulin.apps.timebank.models import Proof, Service
-from mulin.apps.timebank.queries.served import given
+from mulin.apps.timebank.queries.served import select_credited_postings
 from mulin.core.gate import Viewer
 from mulin.core.people import proofs
 from mulin.core.people.models import Person
@@ -19,12 +19,12 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
-def certify(*, person: Person, year: int, by: Viewer, now: datetime) -> Proof:
+def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datetime) -> Proof:
     """Issue a publicly checkable certificate of a year's credited hours; identical figures reuse the number."""
-    if str(person.uuid) != by.person and not by.can(VERB, person.place_path):
+    if str(person.uuid) != by.person and not by.can(KEEPER_PERMISSION, person.place_path):
         raise Http404
     first, last = date(year, 1, 1), min(date(year, 12, 31), to_local_date(now))
-    rows = list(given(first, last, str(person.uuid)))
+    rows = list(select_credited_postings(first, last, str(person.uuid)))
     minutes, kinds = [row.minutes for row in rows], {json.loads(row.basis)["visit"]["service"] for row in rows}
     if not minutes:
         raise Refusal(_("%(year)s 年还没有记进卡里的时间，开不了证明。") % {"year": year})

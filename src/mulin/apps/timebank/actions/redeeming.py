@@ -9,9 +9,9 @@ from django.db.models import Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import helping
-from mulin.apps.timebank.actions.accounts import VERB, need_age, need_here
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_redemption_age, require_still_resident
 from mulin.apps.timebank.models import Account, Help, Holder, Service
-from mulin.apps.timebank.rules.sentences import refusal, spoken
+from mulin.apps.timebank.rules.sentences import describe_ledger_refusal, format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -22,45 +22,47 @@ State = Help.State
 UNPAID = (State.ASKED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
-def _offered(person: Person) -> int:
+def _sum_reserved_minutes(person: Person) -> int:
     rows = Help.objects.filter(served=person, from_card=True, state__in=UNPAID)
     return rows.aggregate(n=Sum("redeemed"))["n"] or 0
 
 
-def need_covered(holder: Holder) -> None:
+def require_redemptions_covered(holder: Holder) -> None:
     """Refuse if a transfer in this transaction left too few minutes to pay for the holder's open redemptions."""
-    if offered := _offered(holder.person):
+    if offered := _sum_reserved_minutes(holder.person):
         card = Account.objects.get(pk=holder.account)
-        said = _("卡里要留下 %(time)s，付已经兑换、还没帮完的忙。不要那个忙了，请先取消。") % {"time": spoken(offered)}
+        said = _("卡里要留下 %(time)s，付已经兑换、还没帮完的忙。不要那个忙了，请先取消。") % {
+            "time": format_minutes(offered)
+        }
         require(card.posted - card.held_out >= offered, said)
 
 
-def need_hours(person: Person, minutes: int, now: datetime) -> None:
+def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> None:
     """Refuse unless a person may spend this many minutes on top of those reserved for other help."""
-    need_here(person)
-    need_age(person, now)
+    require_still_resident(person)
+    require_redemption_age(person, now)
     require(minutes > 0, _("时间要多于 0 分钟。"))
     card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
     room = 0
     if card is not None:
-        require(card.status == "open", refusal(f"account_{card.status}"))
-        room = max(0, card.posted - card.held_out - _offered(person))
-    require(minutes <= room, refusal("floor", f"room={room}"))
-    require(timedelta(minutes=minutes) <= helping.LONGEST, _("一次最多约 12 小时，请分几次约。"))
+        require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
+        room = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
+    require(minutes <= room, describe_ledger_refusal("floor", f"room={room}"))
+    require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
 
 
-def redeem(
+def redeem_hours(
     *, holder: Holder, minutes: int, by: Viewer, now: datetime, service: str = "", words: str = "", key: str = ""
 ) -> Help:
     """Request help to be paid with at most this many minutes; if nobody helps, they stay on the card."""
-    gate.require_permission(by, VERB, holder)
+    gate.require_permission(by, KEEPER_PERMISSION, holder)
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Help.objects.get(uuid=earlier)
         person = Holder.objects.select_for_update().get(pk=holder.pk).person
-        need_hours(person, minutes, now)
-        row = helping.ask(
+        require_spendable_minutes(person, minutes, now)
+        row = helping.request_or_offer_help(
             person=person, service=service or Service.VISIT, words=words, offers=False, from_card=True, by=by, now=now
         )
         row.redeemed = minutes

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from datetime import date, datetime
 
-from mulin.apps.timebank.queries.helps import COUNTED, unreported
+from mulin.apps.timebank.queries.helps import CREDITED_MINUTES, select_unreported_help
 from mulin.core.gate import Viewer
 from mulin.core.records.days import start_of_day, to_local_date
 
 
-def mark_reported(*, before: date, by: Viewer, now: datetime) -> int:
+def mark_hours_reported(*, before: date, by: Viewer, now: datetime) -> int:
     """Mark the hours decided before a day in the actor's places as reported, and return how many records.
 
     Today's are left out, because they may have been approved after the actor saved the spreadsheet.
     """
-    return unreported(by, start_of_day(min(before, to_local_date(now)))).update(reported=COUNTED)
+    return select_unreported_help(by, start_of_day(min(before, to_local_date(now)))).update(reported=CREDITED_MINUTES)

@@ -18,13 +18,13 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import accounts, applying, moving, proving, redeeming
-from mulin.apps.timebank.actions.accounts import VERB
-from mulin.apps.timebank.desk.wording import CARD_STATES, USES, build_state_cell, relabel
-from mulin.apps.timebank.forms.moves import MOVES, OWN, LostCardForm, MoveForm, ReversalForm
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.desk.wording import CARD_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
+from mulin.apps.timebank.forms.moves import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
-from mulin.apps.timebank.queries.people import card_of, need_not_lost, to_close
-from mulin.apps.timebank.queries.statement import expired, statement_of
-from mulin.apps.timebank.table import card_table
+from mulin.apps.timebank.queries.people import require_card_not_lost, resolve_card_holder, select_cards_to_close
+from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
+from mulin.apps.timebank.table import export_card_rows
 from mulin.core import gate
 from mulin.core.access.actions import log_access
 from mulin.core.access.person_lookup import find_people_by_typed_text, resolve_person_field
@@ -67,9 +67,9 @@ ICONS = {
 }
 
 
-def _list_cards(viewer: Viewer, view: str, found: list[Person]) -> Listing:
+def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listing:
     status = Account.objects.filter(pk=OuterRef("account")).values("status")
-    closing = to_close(viewer)
+    closing = select_cards_to_close(viewer)
     cards = gate.filter_visible(
         Holder.objects.select_related("person").order_by("place_path", "account"), viewer, "desk"
     )
@@ -86,7 +86,7 @@ def _list_cards(viewer: Viewer, view: str, found: list[Person]) -> Listing:
         filters=[
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=lambda rows, _text: rows.filter(person__in=found)),
             ChoiceFilter("status", _("状态"), [(code, label) for code, (label, _style) in CARD_STATES.items()]),
-            build_community_filter(viewer, VERB),
+            build_community_filter(viewer, KEEPER_PERMISSION),
         ],
         columns=[
             Column(_("持卡人"), name, sort="person__name"),
@@ -99,43 +99,43 @@ def _list_cards(viewer: Viewer, view: str, found: list[Person]) -> Listing:
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出爱心储蓄卡的名单")
             ),
-            card_table,
+            export_card_rows,
         ),
     )
 
 
-@declare_page_access(verb=VERB)
-def find(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def list_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
     viewer, text = request.viewer, request.GET.get("q", "")[:120]
     found: list[Person] = []
     with catch_refusal() as tried:
         if text.strip():
-            need_not_lost(text, viewer)
+            require_card_not_lost(text, viewer)
             found, sure = find_people_by_typed_text(text, viewer)
             if not found or (sure and len(found) == 1):
-                return redirect("timebank:account", (found[0] if found else card_of(text, viewer)).uuid)
+                return redirect("timebank:account", (found[0] if found else resolve_card_holder(text, viewer)).uuid)
     context = {"section": "find", "wrong": tried.why, "several": [build_namesake(one) for one in found[: MOST + 1]]}
     response = serve_list(
-        request, _list_cards(viewer, request.GET.get("view", ""), found), "timebank/find.html", context
+        request, _build_card_listing(viewer, request.GET.get("view", ""), found), "timebank/find.html", context
     )
     if tried.refusal:
         response.status_code = INVALID_FORM_STATUS
     return response
 
 
-def _person(viewer: Viewer, uuid: UUID) -> Person:
+def _get_resident_or_404(viewer: Viewer, uuid: UUID) -> Person:
     person = gate.get_visible_or_404(Person.objects.select_related("place"), viewer, "read", uuid=uuid)
-    if not viewer.can(VERB, person.place_path):
+    if not viewer.can(KEEPER_PERMISSION, person.place_path):
         raise Http404
     return person
 
 
-def _build_record(request: Request, person: Person, holder: Holder | None) -> Record:
+def _build_card_record(request: Request, person: Person, holder: Holder | None) -> Record:
     def build_context() -> dict[str, Any]:
         now = timezone.now()
         with log_access(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=request.viewer, now=now):
-            card = statement_of(holder.account) if holder else None
+            card = build_card_statement(holder.account) if holder else None
         waiting = Application.objects.filter(person=person, state=Application.State.ASKED)
         return {
             "person": person,
@@ -143,8 +143,8 @@ def _build_record(request: Request, person: Person, holder: Holder | None) -> Re
             "card": card,
             "state": build_state_cell(CARD_STATES, card.status) if card else None,
             "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
-            "waiting": [(row, USES[row.kind]) for row in waiting],
-            "expired": expired(holder.account, now) if holder else 0,
+            "waiting": [(row, CARD_USE_LABELS[row.kind]) for row in waiting],
+            "expired": compute_expired_minutes(holder.account, now) if holder else 0,
             "proofs": Proof.objects.filter(person=person, thread=None).order_by("-pk")[:5],
         }
 
@@ -164,11 +164,13 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     here, group = holder.person.left_on is None, _("卡片管理")
 
     def certify(_form: object) -> None:
-        number = proving.certify(person=holder.person, year=to_local_date(how["now"]).year, **how).number
+        number = proving.issue_hours_certificate(
+            person=holder.person, year=to_local_date(how["now"]).year, **how
+        ).number
         messages.success(request, _("证明开好了，编号 %(number)s。") % {"number": number})
 
     def replace_card(form: LostCardForm) -> None:
-        new = accounts.replace_card(row=holder, lost=form.cleaned_data["lost"], **how)
+        new = accounts.replace_lost_card(row=holder, lost=form.cleaned_data["lost"], **how)
         messages.success(
             request, _("旧卡作废了，新卡号 %(number)s，存的时间都在。请印一张新卡给本人。") % {"number": new.number}
         )
@@ -184,7 +186,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "freeze": Action(
             _("冻结"),
-            lambda _form: accounts.switch(row=holder, kind="freeze", **how),
+            lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="freeze", **how),
             offered=state.status == "open",
             icon="pause",
             group=group,
@@ -192,7 +194,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "thaw": Action(
             _("恢复使用"),
-            lambda _form: accounts.switch(row=holder, kind="thaw", **how),
+            lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="thaw", **how),
             offered=state.status != "open" and here,
             icon="rotate-ccw",
             group=group,
@@ -210,7 +212,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "repay": Action(
             _("用余额抵还欠时"),
-            lambda _form: moving.repay(holder=holder, **how),
+            lambda _form: moving.repay_debt(holder=holder, **how),
             offered=bool(state.owed and state.posted),
             icon="undo-2",
             group=group,
@@ -218,7 +220,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "undo": Action(
             _("冲正"),
-            lambda form: moving.take_back(holder=holder, number=form.cleaned_data["undo"], **how),
+            lambda form: moving.reverse_posting(holder=holder, number=form.cleaned_data["undo"], **how),
             partial(ReversalForm, initial={"undo": request.GET.get("line")}),
             in_menu=False,
             intro="timebank/reversal.html",
@@ -227,13 +229,17 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     }
 
 
-def _link_use(person: Person, what: str, group: str) -> Link:
-    return Link(USES[what], reverse("timebank:use_desk", args=[person.uuid, what]), ICONS[what], group)
+def _build_card_use_link(person: Person, what: str, group: str) -> Link:
+    return Link(CARD_USE_LABELS[what], reverse("timebank:use_desk", args=[person.uuid, what]), ICONS[what], group)
 
 
 def _list_card_links(person: Person, state: Account) -> list[Link]:
-    uses = OWN if state.status == "open" and person.left_on is None else ()
-    settling = {"writeoff": state.owed, "lapse": expired(state.pk, timezone.now()), "close": state.status != "closed"}
+    uses = SELF_SERVICE_USES if state.status == "open" and person.left_on is None else ()
+    settling = {
+        "writeoff": state.owed,
+        "lapse": compute_expired_minutes(state.pk, timezone.now()),
+        "close": state.status != "closed",
+    }
     sheets = (
         (_("打印储蓄卡"), "timebank:card_pdf"),
         (_("打印大字账单"), "timebank:account_pdf"),
@@ -241,63 +247,69 @@ def _list_card_links(person: Person, state: Account) -> list[Link]:
     )
     last_year = reverse("year-for-her", args=[person.uuid], query={"year": timezone.localdate().year - 1})
     return [
-        *(_link_use(person, what, _("代持卡人办理")) for what in uses),
-        *(_link_use(person, what, _("卡片管理")) for what, due in settling.items() if due),
+        *(_build_card_use_link(person, what, _("代持卡人办理")) for what in uses),
+        *(_build_card_use_link(person, what, _("卡片管理")) for what, due in settling.items() if due),
         *(Link(label, reverse(name, args=[person.uuid]), "printer", _("打印与证明")) for label, name in sheets),
         Link(_("打印去年的年度回顾"), last_year, "printer", _("打印与证明")),
     ]
 
 
-@declare_page_access(verb=VERB, post=True)
-def account(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
-    person = _person(request.viewer, uuid)
+    person = _get_resident_or_404(request.viewer, uuid)
     holder, here = Holder.objects.filter(person=person).select_related("person").first(), person.left_on is None
 
     def open_card(_form: object) -> None:
         require(here, _("已经不在这里住了。"))
-        accounts.holder_for(person, by=request.viewer, now=timezone.now())
+        accounts.get_or_open_account_atomically(person, by=request.viewer, now=timezone.now())
 
     note, done = _("第一次服务审核通过时，也会自动开卡。"), _("卡开好了，可以印出来给本人。")
     actions = {
         "open": Action(_("开卡"), open_card, offered=here and holder is None, note=note, success=done, icon="plus")
     }
-    record = _build_record(request, person, holder)
+    record = _build_card_record(request, person, holder)
     if holder is None:
         return serve_record(
-            request, record, actions, next_step="open", links=[_link_use(person, "grant", "")] if here else []
+            request,
+            record,
+            actions,
+            next_step="open",
+            links=[_build_card_use_link(person, "grant", "")] if here else [],
         )
     state = Account.objects.get(pk=holder.account)
     actions |= _build_card_actions(request, holder, state)
-    next_step: str | Link = _link_use(person, "redeem", "") if state.status == "open" else "thaw"
+    next_step: str | Link = _build_card_use_link(person, "redeem", "") if state.status == "open" else "thaw"
     if not here and state.status != "closed":
-        next_step = _link_use(person, "close", "")
+        next_step = _build_card_use_link(person, "close", "")
     return serve_record(request, record, actions, next_step=next_step, links=_list_card_links(person, state))
 
 
-def _redeem(request: Request, person: Person, form: MoveForm) -> str:
+def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> str:
     """Redeem hours for a help request and return the URL where a helper is chosen."""
     by, now, said = (
         request.viewer,
         timezone.now(),
         {name: form.cleaned_data[name] for name in ("service", "words", "key")},
     )
-    holder = accounts.holder_for(person, by=by, now=now)
-    row = redeeming.redeem(holder=holder, minutes=form.whole(), by=by, now=now, **said)
+    holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
+    row = redeeming.redeem_hours(holder=holder, minutes=form.whole(), by=by, now=now, **said)
     return reverse("timebank:help", args=[row.uuid])
 
 
-def _use(what: str, person: Person, by: Viewer, form: MoveForm) -> str:
+def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -> str:
     """Make a donation at once, or enter an application for a colleague to decide; return the card's URL."""
     now, data, card = timezone.now(), form.cleaned_data, reverse("timebank:account", args=[person.uuid])
     if what == "donate":
-        holder = accounts.holder_for(person, by=by, now=now)
-        moving.donate(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
+        holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
+        moving.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
         return card
-    applying.apply(
+    applying.create_card_application(
         person=person,
         kind=what,
-        minutes=expired(accounts.holder_for(person, by=by, now=now).account, now) if what == "lapse" else form.whole(),
+        minutes=compute_expired_minutes(accounts.get_or_open_account_atomically(person, by=by, now=now).account, now)
+        if what == "lapse"
+        else form.whole(),
         to=resolve_person_field(form, "to", by) if data.get("to") else None,
         relation=data.get("relation", ""),
         words=data.get("words", ""),
@@ -308,40 +320,44 @@ def _use(what: str, person: Person, by: Viewer, form: MoveForm) -> str:
     return card
 
 
-@declare_page_access(verb=VERB, post=True)
-def use(request: Request, uuid: UUID, what: str) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def use_card_for_holder(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve the staff form for one use of a resident's card, with only the fields that use needs."""
-    person = _person(request.viewer, uuid)
-    if what not in MOVES:
+    person = _get_resident_or_404(request.viewer, uuid)
+    if what not in CARD_USES:
         raise Http404
     at_once = {"donate": _("已保存。"), "redeem": _("已登记。请安排志愿者，服务完成后才扣时长。")}
     action = Action(
-        USES[what],
-        lambda form: _redeem(request, person, form) if what == "redeem" else _use(what, person, request.viewer, form),
-        relabel(partial(MoveForm, what)),
-        note=MOVES[what][1],
+        CARD_USE_LABELS[what],
+        lambda form: (
+            _submit_redemption(request, person, form)
+            if what == "redeem"
+            else _submit_card_use(what, person, request.viewer, form)
+        ),
+        with_staff_labels(partial(CardUseForm, what)),
+        note=CARD_USES[what][1],
         success=at_once.get(what, _("已提交，等另一位同事审核。")),
         button="" if what in at_once else _("提交审核"),
     )
     holder = Holder.objects.filter(person=person).first()
-    return serve_action(request, _build_record(request, person, holder), action)
+    return serve_action(request, _build_card_record(request, person, holder), action)
 
 
-def _holder(viewer: Viewer, uuid: UUID) -> Holder:
+def _get_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
     return gate.get_visible_or_404(
-        Holder.objects.select_related("person"), viewer, "desk", person=_person(viewer, uuid)
+        Holder.objects.select_related("person"), viewer, "desk", person=_get_resident_or_404(viewer, uuid)
     )
 
 
-@declare_page_access(verb=VERB)
-def account_pdf(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def download_holder_statement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a holder's statement in large print, to take home."""
     viewer, now = request.viewer, timezone.now()
-    holder = _holder(viewer, uuid)
-    return paper.statement(holder, now=now)
+    holder = _get_holder_or_404(viewer, uuid)
+    return paper.render_card_statement(holder, now=now)
 
 
-@declare_page_access(verb=VERB)
-def card_pdf(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def download_savings_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a time-bank card, to be cut out and carried."""
-    return paper.card(request, _holder(request.viewer, uuid))
+    return paper.render_savings_card(request, _get_holder_or_404(request.viewer, uuid))

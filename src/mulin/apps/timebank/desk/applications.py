@@ -13,13 +13,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank.actions import applying
-from mulin.apps.timebank.actions.accounts import VERB, balance
-from mulin.apps.timebank.desk.wording import APPLICATION_STATES, USES, build_state_cell, relabel
-from mulin.apps.timebank.forms.helps import DeclineForm
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_account_balance
+from mulin.apps.timebank.desk.wording import APPLICATION_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
+from mulin.apps.timebank.forms.helps import DeclineApplicationForm
 from mulin.apps.timebank.models import Application, Holder
 from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.rules.sentences import spoken
-from mulin.apps.timebank.table import application_table
+from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.table import export_application_rows
 from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import Disclosure, iter_column_uuids
@@ -47,8 +47,8 @@ from mulin.core.workbench import (
 State = Application.State
 
 
-@declare_page_access(verb=VERB)
-def applications(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def list_card_applications(request: Request) -> HttpResponse:
     """List the pending card applications, oldest first, or the decided ones, latest first."""
     viewer, every = (
         request.viewer,
@@ -61,13 +61,13 @@ def applications(request: Request) -> HttpResponse:
         request.GET = query  # type: ignore[assignment]
     listing = Listing(
         title=gettext_lazy("申请审核"),
-        subtitle=_("公益时间池余额：%(time)s") % {"time": spoken(served.pool())},
+        subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(served.get_pool_balance())},
         rows=every.exclude(state=State.ASKED).order_by("-decided_at", "-pk") if past else waiting.order_by("pk"),
         views=[ListTab(_("待审核"), "?", waiting.count()), ListTab(_("已审核"), "?past=1")],
         filters=[
             SearchFilter(_("持卡人"), ["person__name"]),
-            ChoiceFilter("kind", _("类别"), [(kind, USES[kind]) for kind in Application.Kind.values]),
-            build_community_filter(viewer, VERB),
+            ChoiceFilter("kind", _("类别"), [(kind, CARD_USE_LABELS[kind]) for kind in Application.Kind.values]),
+            build_community_filter(viewer, KEEPER_PERMISSION),
             DateFilter(_("申请日期"), "asked_at__date"),
         ],
         columns=[
@@ -76,21 +76,21 @@ def applications(request: Request) -> HttpResponse:
                 lambda row: Cell(row.person.name, reverse("timebank:application", args=[row.uuid]), row.words),
                 sort="person__name",
             ),
-            Column(_("类别"), lambda row: USES[row.kind], sort="kind"),
-            Column(_("时长"), lambda row: spoken(row.minutes) if row.minutes else "", sort="minutes"),
+            Column(_("类别"), lambda row: CARD_USE_LABELS[row.kind], sort="kind"),
+            Column(_("时长"), lambda row: format_minutes(row.minutes) if row.minutes else "", sort="minutes"),
             Column(_("社区"), lambda row: get_community_title(row.place_path)),
             Column(_("申请日期"), lambda row: to_local_date(row.asked_at), sort="asked_at"),
             Column(_("状态"), lambda row: build_state_cell(APPLICATION_STATES, row.state)),
         ],
         export=Export(
             lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请")),
-            application_table,
+            export_application_rows,
         ),
     )
     return serve_list(request, listing, "timebank/list.html", {"section": "applications"})
 
 
-def _list_history(row: Application) -> list[TimelineItem]:
+def _list_application_history(row: Application) -> list[TimelineItem]:
     who = naming.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
     who[f"login:{row.person.uuid}"] = row.person.name
     items = [
@@ -106,19 +106,19 @@ def _list_history(row: Application) -> list[TimelineItem]:
     return items
 
 
-@declare_page_access(verb=VERB, post=True)
-def one(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card application with the card's balance; whoever entered it cannot decide it."""
     viewer, now, listed = request.viewer, timezone.now(), reverse("timebank:applications")
     row = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
-    had_part, redeems = applying.had_part(row, viewer), row.kind == Application.Kind.REDEEM
+    had_part, redeems = applying.is_involved_in_application(row, viewer), row.kind == Application.Kind.REDEEM
 
     def agree(_form: object) -> str:
-        applying.agree(row=row, by=viewer, now=now)
+        applying.approve_card_application(row=row, by=viewer, now=now)
         return f"{reverse('timebank:desk')}?state=asked" if redeems else listed
 
-    def decline(form: DeclineForm) -> str:
-        applying.decline(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
+    def decline(form: DeclineApplicationForm) -> str:
+        applying.decline_card_application(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
         return listed
 
     def build_context() -> dict[str, Any]:
@@ -127,13 +127,13 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
             "row": row,
             "state": build_state_cell(APPLICATION_STATES, row.state),
             "had_part": had_part,
-            "left": balance(holder.account) if holder else 0,
-            "pool": served.pool(),
-            "history": partial(_list_history, row),
+            "left": get_account_balance(holder.account) if holder else 0,
+            "pool": served.get_pool_balance(),
+            "history": partial(_list_application_history, row),
         }
 
     record = Record(
-        title=USES[row.kind],
+        title=CARD_USE_LABELS[row.kind],
         url=request.path,
         parent=Link(_("申请审核"), listed),
         template="timebank/application.html",
@@ -148,7 +148,7 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
         "decline": Action(
             _("审核不通过"),
             decline,
-            relabel(DeclineForm),
+            with_staff_labels(DeclineApplicationForm),
             offered=offered,
             note=_("持卡人会收到通知，并看到原因。"),
             icon="circle-x",

@@ -19,11 +19,11 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.timebank import shared_paper
 from mulin.apps.timebank.actions import clearing
-from mulin.apps.timebank.actions.accounts import VERB
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
 from mulin.apps.timebank.models import Clearing, Signature
 from mulin.apps.timebank.queries import between
-from mulin.apps.timebank.rules.people import took_part
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.rules.people import is_participant
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import NOBODY
@@ -46,9 +46,9 @@ from mulin.core.workbench import (
 )
 
 
-def _hers(viewer: Viewer) -> QuerySet[Clearing]:
+def _select_visible_settlements(viewer: Viewer) -> QuerySet[Clearing]:
     """Return all settlements for the sub-district, and for a community those that include it."""
-    if clearing.keeps_street(viewer):
+    if clearing.may_manage_all_hours(viewer):
         return Clearing.objects.all()
     return Clearing.objects.filter(
         pk__in=gate.filter_visible(Signature.objects.all(), viewer, "read").values("clearing")
@@ -68,7 +68,7 @@ class SignatureForm(forms.Form):
             del self.fields["objection"]
 
 
-def _build_state(row: Clearing) -> Cell:
+def _build_settlement_state_cell(row: Clearing) -> Cell:
     return (
         Cell(_("已结清"), style="state state--done")
         if row.agreed_at
@@ -76,24 +76,26 @@ def _build_state(row: Clearing) -> Cell:
     )
 
 
-@declare_page_access(verb=VERB, post=True)
-def clearings(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_settlements(request: Request) -> HttpResponse:
     """List the settlements, with the hours that each community gave and received."""
-    viewer, every = request.viewer, between.standing()
+    viewer, every = request.viewer, between.compute_community_balances()
     if "row" in request.POST:  # a form of the page on which all settlements stood
-        if (uuid := parse_uuid(request.POST["row"])) and _hers(viewer).filter(uuid=uuid).exists():
-            return _serve_clearing(request, uuid)
+        if (uuid := parse_uuid(request.POST["row"])) and _select_visible_settlements(viewer).filter(uuid=uuid).exists():
+            return _serve_settlement(request, uuid)
         messages.error(request, _("这张结算单已经作废了，请看现在的这一张。"))
         return redirect("timebank:clearings")
     titles = {one.path: one.title for one in every}
     owing = [
         (titles[who], titles[to], minutes)
-        for who, to, minutes in between.owing({one.path: one.open for one in every})
-        if viewer.can(VERB, who) or viewer.can(VERB, to)
+        for who, to, minutes in between.compute_debts_from_balances({one.path: one.open for one in every})
+        if viewer.can(KEEPER_PERMISSION, who) or viewer.can(KEEPER_PERMISSION, to)
     ]
     draw = Action(
         _("生成结算单"),
-        lambda _form: reverse("timebank:clearing", args=[clearing.draw_up(by=viewer, now=timezone.now()).uuid]),
+        lambda _form: reverse(
+            "timebank:clearing", args=[clearing.create_settlement(by=viewer, now=timezone.now()).uuid]
+        ),
         offered=bool(owing) and not Clearing.objects.filter(agreed_at=None).exists(),
         note=_("按当前的往来生成，暂不记账。各社区签字以后，由另一位同事结清。"),
         icon="plus",
@@ -101,7 +103,7 @@ def clearings(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("社区结算"),
         subtitle=_("跨社区服务的时长往来"),
-        rows=_hers(viewer).order_by("-pk"),
+        rows=_select_visible_settlements(viewer).order_by("-pk"),
         columns=[
             Column(
                 gettext_lazy("制单日期"),
@@ -111,15 +113,18 @@ def clearings(request: Request) -> HttpResponse:
             Column(
                 gettext_lazy("往来"),
                 lambda row: Cell(
-                    _("；").join(f"{who} → {to} {spoken(time)}" for who, to, time in between.named(row, titles)),
+                    _("；").join(
+                        f"{who} → {to} {format_minutes(time)}"
+                        for who, to, time in between.list_settlement_debts(row, titles)
+                    ),
                     style="wraps",
                 ),
             ),
-            Column(gettext_lazy("状态"), _build_state),
+            Column(gettext_lazy("状态"), _build_settlement_state_cell),
             Column(gettext_lazy("结清时间"), "agreed_at", sort="agreed_at"),
         ],
         export=Export(NOBODY),
-        actions={"draw": draw} if clearing.keeps_street(viewer) else {},
+        actions={"draw": draw} if clearing.may_manage_all_hours(viewer) else {},
         primary="draw",
         empty=_("还没有结算单"),
     )
@@ -127,16 +132,16 @@ def clearings(request: Request) -> HttpResponse:
         "section": "clearings",
         "columns": [_("社区"), _("提供时长"), _("接受时长"), _("已结清")],
         "table": [
-            (one.title, spoken(one.gave), spoken(one.got), spoken(one.settled))
+            (one.title, format_minutes(one.gave), format_minutes(one.got), format_minutes(one.settled))
             for one in every
-            if (one.gave or one.got or one.settled) and viewer.can(VERB, one.path)
+            if (one.gave or one.got or one.settled) and viewer.can(KEEPER_PERMISSION, one.path)
         ],
         "owing": owing,
     }
     return serve_list(request, listing, "timebank/clearings.html", context)
 
 
-def _list_history(row: Clearing, lines: list[Signature]) -> list[TimelineItem]:
+def _list_settlement_history(row: Clearing, lines: list[Signature]) -> list[TimelineItem]:
     who = naming.get_public_actor_names(f"login:{ref}" for ref in (row.drawn_by, row.agreed_by))
     signed = [
         TimelineItem(line.signed_at, _("%(place)s签字") % {"place": line.place.title}, str(line.signer or ""))
@@ -154,22 +159,25 @@ def _list_history(row: Clearing, lines: list[Signature]) -> list[TimelineItem]:
     return items[::-1]
 
 
-def _serve_clearing(request: Request, uuid: UUID) -> HttpResponse:
+def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     viewer, listed = request.viewer, reverse("timebank:clearings")
-    row = get_object_or_404(_hers(viewer), uuid=uuid)
+    row = get_object_or_404(_select_visible_settlements(viewer), uuid=uuid)
     how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
     lines = list(row.signatures.select_related("place", "signer").order_by("place__path"))
-    own, waits = [line for line in lines if line.place.path in clearing.signs_for(viewer)], row.agreed_at is None
-    drew, actions = took_part(viewer, {row.drawn_by}), {}
+    own, waits = (
+        [line for line in lines if line.place.path in clearing.list_signing_paths(viewer)],
+        row.agreed_at is None,
+    )
+    drew, actions = is_participant(viewer, {row.drawn_by}), {}
 
     def discard(_form: object) -> str:
-        clearing.discard(**how)
+        clearing.discard_settlement(**how)
         return listed
 
     if own:
         actions["sign"] = Action(
             _("核对签字"),
-            lambda form: clearing.sign(**form.cleaned_data, **how),
+            lambda form: clearing.sign_settlement(**form.cleaned_data, **how),
             partial(SignatureForm, lines=own, objecting=False),
             offered=waits and not drew and not all(line.signed_at for line in own),
             icon="pencil-line",
@@ -177,21 +185,21 @@ def _serve_clearing(request: Request, uuid: UUID) -> HttpResponse:
         )
         actions["object"] = Action(
             _("提出异议"),
-            lambda form: clearing.sign(**form.cleaned_data, **how),
+            lambda form: clearing.sign_settlement(**form.cleaned_data, **how),
             partial(SignatureForm, lines=own, objecting=True),
             offered=waits and not drew,
             icon="triangle-alert",
             note=_("街道和有关社区都看得到。本社区签字以前，不能结清。"),
         )
-    if clearing.keeps_street(viewer):
+    if clearing.may_manage_all_hours(viewer):
         actions["agree"] = Action(
             _("结清"),
-            lambda _form: clearing.agree(**how),
+            lambda _form: clearing.post_settlement(**how),
             icon="check",
             note=_("单子上的时间马上在各社区的账之间划过去。"),
             offered=waits
             and all(line.signed_at for line in lines)
-            and not took_part(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
+            and not is_participant(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
         )
         actions["discard"] = Action(
             _("作废"), discard, offered=waits, icon="trash-2", note=_("结算单和已有的签字一并删除，可以重新生成。")
@@ -204,11 +212,11 @@ def _serve_clearing(request: Request, uuid: UUID) -> HttpResponse:
         facts="timebank/clearing_facts.html",
         context=lambda: {
             "row": row,
-            "state": _build_state(row),
+            "state": _build_settlement_state_cell(row),
             "lines": lines,
             "unsigned": [line.place.title for line in lines if not line.signed_at],
-            "owing": between.named(row, {line.place.path: line.place.title for line in lines}),
-            "history": partial(_list_history, row, lines),
+            "owing": between.list_settlement_debts(row, {line.place.path: line.place.title for line in lines}),
+            "history": partial(_list_settlement_history, row, lines),
         },
     )
     next_step = next((name for name in ("sign", "agree") if name in actions and actions[name].offered), "")
@@ -221,13 +229,13 @@ def _serve_clearing(request: Request, uuid: UUID) -> HttpResponse:
     )
 
 
-@declare_page_access(verb=VERB, post=True)
-def show_clearing(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def show_settlement(request: Request, uuid: UUID) -> HttpResponse:
     """Show a settlement between communities, with its signatures."""
-    return _serve_clearing(request, uuid)
+    return _serve_settlement(request, uuid)
 
 
-@declare_page_access(verb=VERB)
-def clearing_pdf(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def download_settlement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a settlement, for the communities to sign."""
-    return shared_paper.clearing(get_object_or_404(_hers(request.viewer), uuid=uuid))
+    return shared_paper.render_settlement(get_object_or_404(_select_visible_settlements(request.viewer), uuid=uuid))

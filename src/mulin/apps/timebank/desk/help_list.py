@@ -14,15 +14,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
 from mulin.apps.timebank.actions import claims, helping
-from mulin.apps.timebank.actions.accounts import VERB
-from mulin.apps.timebank.desk.wording import HELP_STATES, build_help_state, link_records, relabel
-from mulin.apps.timebank.forms.helps import PlanForm, TimesForm
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.desk.wording import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
+from mulin.apps.timebank.forms.helps import HelpTimesForm, PlanHelpForm
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.queries.people import to_close
-from mulin.apps.timebank.queries.rules import rules_end
-from mulin.apps.timebank.rules.sentences import spoken
-from mulin.apps.timebank.table import help_table
+from mulin.apps.timebank.queries.people import select_cards_to_close
+from mulin.apps.timebank.queries.rules import find_rules_end_date
+from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.table import export_help_rows
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports import Disclosure, iter_column_uuids
@@ -51,7 +51,7 @@ State = Help.State
 EVERYTHING = "all"
 
 
-def name_sides(row: Help) -> str:
+def format_help_parties(row: Help) -> str:
     """Return "helper → recipient" for a help, with a placeholder for a missing side."""
     missing = _("待安排")
     served = row.served.name if row.served else missing if row.state == State.OFFERED else _("社区")
@@ -60,15 +60,15 @@ def name_sides(row: Help) -> str:
 
 def _build_time_cell(row: Help) -> Cell:
     if row.began and row.ended:
-        return Cell(row.began, note=spoken(int((row.ended - row.began).total_seconds()) // 60))
+        return Cell(row.began, note=format_minutes(int((row.ended - row.began).total_seconds()) // 60))
     return Cell(row.planned_from or "")
 
 
-def _build_approval(request: Request, ticked: list[Help]) -> Action:
+def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
     def approve(_form: object) -> None:
         pile = [row.uuid for row in ticked]
-        for row, why in claims.approve_many(uuids=pile, by=request.viewer, now=timezone.now()):
-            messages.warning(request, _("%(name)s：%(why)s") % {"name": name_sides(row), "why": why})
+        for row, why in claims.approve_help_batch(uuids=pile, by=request.viewer, now=timezone.now()):
+            messages.warning(request, _("%(name)s：%(why)s") % {"name": format_help_parties(row), "why": why})
         stand = Counter(Help.objects.filter(uuid__in=pile).values_list("state", flat=True))
         if done := stand[State.CREDITED]:
             messages.success(
@@ -84,8 +84,8 @@ def _build_approval(request: Request, ticked: list[Help]) -> Action:
     return Action(_("批量审核通过"), approve, note=note, success="")
 
 
-@declare_page_access(verb=VERB, post=True)
-def list_helps(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_help_records(request: Request) -> HttpResponse:
     """List the time bank's help records in one state, by default those awaiting approval."""
     viewer, asked = request.viewer, request.GET.get("state", "")
     state = asked if asked in {*HELP_STATES, EVERYTHING} else str(State.CONFIRMED)
@@ -94,50 +94,50 @@ def list_helps(request: Request) -> HttpResponse:
     )
     views = [
         ListTab(HELP_STATES[code][0], "?" if code == State.CONFIRMED and asked != code else f"?state={code}", count)
-        for code, count in helps.piles(viewer).items()
+        for code, count in helps.count_help_by_queue(viewer).items()
         if count or code != helps.DISPUTED
     ]
     views += [ListTab(HELP_STATES[code][0], f"?state={code}") for code in (State.CREDITED, State.REFUSED)]
     listing = Listing(
         title=gettext_lazy("爱心储蓄卡"),
-        rows=every if state == EVERYTHING else helps.of_state(viewer, state),
+        rows=every if state == EVERYTHING else helps.select_help_in_state(viewer, state),
         views=[*views, ListTab(_("全部"), f"?state={EVERYTHING}")],
         filters=[
             SearchFilter(_("志愿者或服务对象"), ["helper__name", "served__name"]),
             ChoiceFilter("service", _("服务内容"), Service.choices),
-            build_community_filter(viewer, VERB),
+            build_community_filter(viewer, KEEPER_PERMISSION),
             DateFilter(_("服务日期"), "planned_from__date"),
         ],
         columns=[
             Column(
                 _("志愿者 → 服务对象"),
-                lambda row: Cell(name_sides(row), reverse("timebank:help", args=[row.uuid]), row.words),
+                lambda row: Cell(format_help_parties(row), reverse("timebank:help", args=[row.uuid]), row.words),
             ),
             Column(_("服务内容"), lambda row: row.get_service_display(), sort="service"),
             Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("服务时间"), _build_time_cell, sort="planned_from"),
             Column(
                 _("记入时长"),
-                lambda row: spoken(row.minutes) if row.minutes else "",
+                lambda row: format_minutes(row.minutes) if row.minutes else "",
                 sort="minutes",
                 shown=state in {State.CREDITED, State.HELD, EVERYTHING},
             ),
-            Column(_("状态"), build_help_state),
+            Column(_("状态"), build_help_state_cell),
         ],
         key="uuid" if state == State.CONFIRMED else "",
         tick_name="row",
-        bulk={"approve": BulkAction(_("批量审核通过"), partial(_build_approval, request), icon="check")},
+        bulk={"approve": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check")},
         default_post="approve",
         urgent=lambda row: row.objected_at is not None,
         export=Export(
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "helper__uuid", "served__uuid"), "hours", gettext_noop("导出帮忙的记录")
             ),
-            help_table,
+            export_help_rows,
         ),
         primary=Link(_("安排服务"), reverse("timebank:plan"), "plus"),
     )
-    context = {"section": "desk", "rules_end": rules_end(), "to_close": to_close(viewer).count()}
+    context = {"section": "desk", "rules_end": find_rules_end_date(), "to_close": select_cards_to_close(viewer).count()}
     return serve_list(request, listing, "timebank/list.html", context)
 
 
@@ -147,23 +147,23 @@ def _find_open_help(request: Request) -> Help | None:
     return rows.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first() if uuid else None
 
 
-@declare_page_access(verb=VERB, post=True)
-def plan(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def arrange_help(request: Request) -> HttpResponse:
     """Let staff arrange a help in advance; the `for` parameter names the request or offer that it fulfils."""
     viewer, row = request.viewer, _find_open_help(request)
     initial: dict[str, Any] = {"day": timezone.localdate()}
     if row is not None:
         initial |= {name: getattr(row, name) for name in ("service", "from_card", "risky", "insurance")}
         initial |= {side: person.name for side in ("helper", "served") if (person := getattr(row, side))}
-        initial |= TimesForm.for_help(row, None).initial
+        initial |= HelpTimesForm.for_help(row, None).initial
 
-    def build_form(data: Any = None, files: Any = None) -> PlanForm:
-        form = PlanForm(data, files, initial=initial)
+    def build_form(data: Any = None, files: Any = None) -> PlanHelpForm:
+        form = PlanHelpForm(data, files, initial=initial)
         for side in initial.keys() & {"helper", "served"}:
             form.fields[side].disabled, form.fields[side].help_text = True, _("这里不能换人")
         return form
 
-    def arrange(form: PlanForm) -> str:
+    def arrange(form: PlanHelpForm) -> str:
         data = form.cleaned_data
         helper = row.helper if row and row.helper else resolve_person_field(form, "helper", viewer)
         served = (
@@ -173,18 +173,22 @@ def plan(request: Request) -> HttpResponse:
             if data["served"]
             else None
         )
-        said = helping.Plan(
+        said = helping.HelpPlan(
             data["service"], helper, served, *form.span(), data["from_card"], data["risky"], data["insurance"]
         )
         # Help for the community itself has no recipient, so it belongs to the worker's own place.
-        path = served.place_path if served else next(grant.path for grant in viewer.grants if grant.verb == VERB)
-        made = helping.plan(said=said, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"])
+        path = (
+            served.place_path
+            if served
+            else next(grant.path for grant in viewer.grants if grant.verb == KEEPER_PERMISSION)
+        )
+        made = helping.plan_help(said=said, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"])
         return reverse("timebank:help", args=[made.uuid])
 
     action = Action(
         _("安排服务"),
         arrange,
-        relabel(build_form),
+        with_staff_labels(build_form),
         note=_("双方会收到通知。只有事先安排的服务才能记入时长。"),
         success=_("已安排。可以打印服务单带去，结束后请服务对象签名。"),
     )
@@ -193,7 +197,7 @@ def plan(request: Request) -> HttpResponse:
         subject = ActionSubject(
             title=row.get_service_display(),
             url=reverse("timebank:help", args=[row.uuid]),
-            parent=link_records(),
+            parent=build_timebank_link(),
             facts="timebank/help_facts.html",
             context=lambda: {"row": row, "where": get_community_title(row.place_path)},
         )

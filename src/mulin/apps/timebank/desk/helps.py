@@ -17,22 +17,22 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import claims, correcting, helping, objecting
-from mulin.apps.timebank.actions.accounts import VERB
-from mulin.apps.timebank.desk.help_list import name_sides
-from mulin.apps.timebank.desk.wording import HELP_STATES, build_help_state, link_records, relabel
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.desk.help_list import format_help_parties
+from mulin.apps.timebank.desk.wording import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import (
-    AnswerForm,
-    GivenForm,
-    LateGivenForm,
+    HelpPeopleForm,
+    HelpSlipForm,
+    HelpTimesForm,
+    LateHelpSlipForm,
+    ObjectionAnswerForm,
     ObjectionForm,
-    PeopleForm,
-    TimesForm,
-    WhyForm,
+    RejectHelpForm,
 )
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.rules.laws import record_by
-from mulin.apps.timebank.rules.people import took_part
+from mulin.apps.timebank.rules.laws import compute_recording_deadline
+from mulin.apps.timebank.rules.people import is_participant
 from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.access.person_lookup import resolve_person_field
@@ -61,7 +61,7 @@ STEPS_DONE: dict[str, int] = {
 }
 
 
-def _list_history(row: Help) -> list[TimelineItem]:
+def _list_help_timeline(row: Help) -> list[TimelineItem]:
     refs = (row.arranger, row.recorder, row.confirmer, row.approver, row.answered_by)
     who = {
         ref.removeprefix("login:"): name
@@ -102,25 +102,31 @@ def _list_history(row: Help) -> list[TimelineItem]:
     return items[::-1]
 
 
-def _had_part(row: Help, viewer: Viewer) -> bool:
+def _is_barred_from_next_step(row: Help, viewer: Viewer) -> bool:
     """Return whether a help's next step needs a colleague, because the viewer took part in an earlier one."""
     if row.objected_at:
-        return not correcting.impartial(row, viewer)
+        return not correcting.may_answer_objection(row, viewer)
     if row.state == State.GIVEN:
-        return took_part(viewer, {str(person.uuid) for person in (row.helper, row.served) if person} | {row.recorder})
-    return row.state in {State.CONFIRMED, State.HELD} and took_part(viewer, claims.parts(row) | {row.approver})
+        return is_participant(
+            viewer, {str(person.uuid) for person in (row.helper, row.served) if person} | {row.recorder}
+        )
+    return row.state in {State.CONFIRMED, State.HELD} and is_participant(
+        viewer, claims.list_help_participants(row) | {row.approver}
+    )
 
 
 def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str, Action]:
     how: dict[str, Any] = {"row": row, "by": request.viewer, "now": now}
     state = "" if row.objected_at else row.state
-    mine = "" if _had_part(row, request.viewer) else state
-    late = row.planned_from and to_local_date(now) > record_by(to_local_date(row.planned_from))
+    mine = "" if _is_barred_from_next_step(row, request.viewer) else state
+    late = row.planned_from and to_local_date(now) > compute_recording_deadline(to_local_date(row.planned_from))
     credited = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
-    def record_times(form: GivenForm) -> None:
+    def record_times(form: HelpSlipForm) -> None:
         (began, ended), data = form.span(), form.cleaned_data
-        helping.given(began=began, ended=ended, signed=data["signed"], late_why=data.get("late_why", ""), **how)
+        helping.record_help_given(
+            began=began, ended=ended, signed=data["signed"], late_why=data.get("late_why", ""), **how
+        )
         messages.success(
             request, _("已保存。") if row.state == State.PLANNED else _("这张服务单已登记过，没有重复记录。")
         )
@@ -128,7 +134,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
     def approve(*, new: bool) -> None:
         if row.state in {State.CREDITED, State.HELD}:
             messages.success(request, _("已审核过，没有重复入账。"))
-        elif claims.approve(new=new, **how).state == State.HELD:
+        elif claims.approve_help(new=new, **how).state == State.HELD:
             messages.success(request, _("已审核，需要另一位同事复核。"))
         else:
             messages.success(request, _("审核通过，时长已入账。"))
@@ -137,7 +143,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         "given": Action(
             _("登记时长"),
             record_times,
-            relabel(partial((LateGivenForm if late else GivenForm).for_help, row)),
+            with_staff_labels(partial((LateHelpSlipForm if late else HelpSlipForm).for_help, row)),
             offered=state == State.PLANNED,
             success="",
             icon="clock",
@@ -145,7 +151,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "confirm": Action(
             _("确认服务属实"),
-            lambda _form: helping.confirm(**how),
+            lambda _form: helping.confirm_help(**how),
             offered=mine == State.GIVEN,
             icon="check",
             note=_("请先向服务对象核实。确认以后，由另一位同事审核。"),
@@ -168,36 +174,36 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "right": Action(
             _("复核通过"),
-            lambda _form: claims.look_again(right=True, **how),
+            lambda _form: claims.review_held_help(right=True, **how),
             offered=mine == State.HELD,
             note=credited,
             icon="check",
         ),
         "wrong": Action(
             _("复核不通过"),
-            lambda _form: claims.look_again(right=False, **how),
+            lambda _form: claims.review_held_help(right=False, **how),
             offered=mine == State.HELD,
             icon="circle-x",
             note=_("这次服务不记时长，志愿者会收到通知。"),
         ),
         "refuse": Action(
             _("审核不通过"),
-            lambda form: claims.refuse(**form.cleaned_data, **how),
-            relabel(WhyForm),
+            lambda form: claims.reject_help(**form.cleaned_data, **how),
+            with_staff_labels(RejectHelpForm),
             offered=state in {State.GIVEN, State.CONFIRMED},
             icon="circle-x",
             note=_("这次服务不记时长，志愿者会收到通知。"),
         ),
         "another": Action(
             _("更换志愿者"),
-            lambda _form: helping.drop(helper_only=True, **how),
+            lambda _form: helping.cancel_help(helper_only=True, **how),
             offered=state == State.PLANNED and row.served is not None,
             icon="users-round",
             note=_("双方会收到通知，这条需求回到待安排。"),
         ),
         "drop": Action(
             _("取消服务"),
-            lambda _form: helping.drop(**how),
+            lambda _form: helping.cancel_help(**how),
             offered=state in {*helping.OPEN, State.PLANNED},
             icon="x",
             note=_("当事人会收到通知。取消以后不能恢复。"),
@@ -210,31 +216,31 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
     recorded, group = row.state in correcting.RECORDED, _("异议与更正")
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
 
-    def correct_times(form: TimesForm) -> None:
+    def correct_times(form: HelpTimesForm) -> None:
         began, ended = form.span()
-        correcting.correct(began=began, ended=ended, **how)
+        correcting.correct_help_times(began=began, ended=ended, **how)
 
-    def correct_people(form: PeopleForm) -> None:
+    def correct_people(form: HelpPeopleForm) -> None:
         served = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
-        correcting.correct_people(helper=resolve_person_field(form, "helper", viewer), served=served, **how)
+        correcting.correct_help_people(helper=resolve_person_field(form, "helper", viewer), served=served, **how)
 
     return {
         "answer": Action(
             _("处理异议"),
-            lambda form: objecting.answer(
+            lambda form: objecting.answer_help_objection(
                 counts=form.cleaned_data["counts"] == "yes", why=form.cleaned_data["answer"], **how
             ),
-            relabel(AnswerForm),
-            offered=row.objected_at is not None and correcting.impartial(row, viewer),
+            with_staff_labels(ObjectionAnswerForm),
+            offered=row.objected_at is not None and correcting.may_answer_objection(row, viewer),
             icon="scale",
             group=group,
             note=_("请先向双方核实。结论和核查情况会通知双方。"),
         ),
         "object": Action(
             _("登记异议"),
-            lambda form: objecting.object_to(**form.cleaned_data, **how),
-            relabel(ObjectionForm),
-            offered=row.objected_at is None and objecting.can_object(row, now),
+            lambda form: objecting.object_to_help(**form.cleaned_data, **how),
+            with_staff_labels(ObjectionForm),
+            offered=row.objected_at is None and objecting.can_object_to_help(row, now),
             icon="triangle-alert",
             group=group,
             note=_("按服务对象的原话登记。异议处理完以前，这条记录暂停办理。"),
@@ -242,7 +248,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         "correct": Action(
             _("更正时间"),
             correct_times,
-            relabel(partial(TimesForm.for_help, row)),
+            with_staff_labels(partial(HelpTimesForm.for_help, row)),
             offered=recorded,
             icon="pencil-line",
             group=group,
@@ -251,7 +257,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         "people": Action(
             _("更正人员"),
             correct_people,
-            relabel(partial(PeopleForm, initial=names)),
+            with_staff_labels(partial(HelpPeopleForm, initial=names)),
             offered=recorded,
             icon="user-round",
             group=group,
@@ -260,7 +266,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
     }
 
 
-def _build_context(row: Help, viewer: Viewer) -> dict[str, Any]:
+def _build_help_context(row: Help, viewer: Viewer) -> dict[str, Any]:
     done = STEPS_DONE.get(row.state)
     steps = (
         []
@@ -269,30 +275,30 @@ def _build_context(row: Help, viewer: Viewer) -> dict[str, Any]:
     )
     return {
         "row": row,
-        "sides": name_sides(row),
-        "state": build_help_state(row),
+        "sides": format_help_parties(row),
+        "state": build_help_state_cell(row),
         "steps": steps,
         "where": get_community_title(row.place_path),
-        "worth": claims.worth(row) if row.state == State.CONFIRMED else None,
-        "had_part": _had_part(row, viewer),
-        "before": helps.others(row)[:5] if row.state in {State.CONFIRMED, State.HELD} else (),
-        "history": partial(_list_history, row),
+        "worth": claims.compute_earned_minutes(row) if row.state == State.CONFIRMED else None,
+        "had_part": _is_barred_from_next_step(row, viewer),
+        "before": helps.select_help_between_same_people(row)[:5] if row.state in {State.CONFIRMED, State.HELD} else (),
+        "history": partial(_list_help_timeline, row),
     }
 
 
-@declare_page_access(verb=VERB, post=True)
-def one(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show one help to staff; the slip's QR code leads here, and a task's `?do=next` opens the next step."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     record = Record(
         title=row.get_service_display(),
         url=request.path,
-        parent=link_records(),
+        parent=build_timebank_link(),
         template="timebank/help.html",
         facts="timebank/help_facts.html",
         dated=row,
-        context=partial(_build_context, row, viewer),
+        context=partial(_build_help_context, row, viewer),
     )
     actions = _build_step_actions(request, row, now) | _build_correction_actions(viewer, row, now)
     step = "answer" if row.objected_at else NEXT_STEPS.get(row.state, "")
@@ -312,9 +318,9 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@declare_page_access(verb=VERB)
-def slip_pdf(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def download_help_slip(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the slip that a helper takes along; its QR code identifies the help, so it counts once."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
-    return paper.slip(request, row)
+    return paper.render_help_slip(request, row)

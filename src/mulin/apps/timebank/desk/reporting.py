@@ -10,13 +10,13 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.apps.timebank.actions.accounts import VERB
-from mulin.apps.timebank.actions.reporting import mark_reported
-from mulin.apps.timebank.forms.proofs import ReportedForm
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.reporting import mark_hours_reported
+from mulin.apps.timebank.forms.proofs import MarkReportedForm
 from mulin.apps.timebank.models import Help
-from mulin.apps.timebank.queries.helps import unreported
-from mulin.apps.timebank.rules.sentences import spoken
-from mulin.apps.timebank.table import report_table
+from mulin.apps.timebank.queries.helps import select_unreported_help
+from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.table import export_national_report_rows
 from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import get_community_title
@@ -24,15 +24,15 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_list
 
 
-@declare_page_access(verb=VERB, post=True)
-def report(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_unreported_hours(request: Request) -> HttpResponse:
     """List the unreported hours for export; there are no filters, because all are marked as reported at once."""
     now = timezone.now()
-    rows = unreported(request.viewer, start_of_day(to_local_date(now)))
+    rows = select_unreported_help(request.viewer, start_of_day(to_local_date(now)))
     mark = Action(
         _("标记为已上报"),
-        lambda form: mark_reported(**form.cleaned_data, by=request.viewer, now=now),
-        partial(ReportedForm, initial={"before": to_local_date(now)}),
+        lambda form: mark_hours_reported(**form.cleaned_data, by=request.viewer, now=now),
+        partial(MarkReportedForm, initial={"before": to_local_date(now)}),
         offered=rows.exists(),
         note=_("请先把导出的记录录入全国志愿服务信息系统。以后更正过的会重新列出。"),
         icon="check",
@@ -49,15 +49,15 @@ def report(request: Request) -> HttpResponse:
             ),
             Column(_("服务内容"), lambda row: row.get_service_display()),
             Column(_("服务时间"), "began", sort="began"),
-            Column(_("记入时长"), lambda row: spoken(row.minutes if row.state == Help.State.CREDITED else 0)),
-            Column(_("已上报时长"), lambda row: spoken(row.reported) if row.reported else ""),
+            Column(_("记入时长"), lambda row: format_minutes(row.minutes if row.state == Help.State.CREDITED else 0)),
+            Column(_("已上报时长"), lambda row: format_minutes(row.reported) if row.reported else ""),
             Column(_("记录单位"), lambda row: get_community_title(row.place_path), sort="place_path"),
         ],
         export=Export(
             lambda found: Disclosure(
                 iter_column_uuids(found, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间")
             ),
-            report_table,
+            export_national_report_rows,
         ),
         actions={"mark": mark},
         primary="mark",

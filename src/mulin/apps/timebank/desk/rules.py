@@ -7,12 +7,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import accounts, ruling
-from mulin.apps.timebank.desk.wording import link_records
-from mulin.apps.timebank.forms.proofs import RulesForm
+from mulin.apps.timebank.desk.wording import build_timebank_link
+from mulin.apps.timebank.forms.proofs import RuleSetForm
 from mulin.apps.timebank.models import RuleSet
-from mulin.apps.timebank.queries.rules import chosen, rules_end
-from mulin.apps.timebank.rules.laws import laws
-from mulin.apps.timebank.rules.packs import packs
+from mulin.apps.timebank.queries.rules import find_rules_end_date, summarise_rule_set
+from mulin.apps.timebank.rules.laws import list_legal_requirements
+from mulin.apps.timebank.rules.packs import load_rule_packs
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.calendar import VERB
 from mulin.core.workbench import Action, Record, serve_record
@@ -21,27 +21,27 @@ ROWS = 20
 
 
 @declare_page_access(verb=VERB, post=True)
-def rules(request: Request) -> HttpResponse:
+def manage_rule_sets(request: Request) -> HttpResponse:
     """Show the time bank's rule sets with their dates and sources, and a form to adopt new rules."""
     choose = Action(
         _("更换规则"),
-        lambda form: ruling.choose(by=request.viewer, now=timezone.now(), **form.said()),
-        RulesForm,
+        lambda form: ruling.adopt_rule_pack(by=request.viewer, now=timezone.now(), **form.said()),
+        RuleSetForm,
         note=_("规则公开，从生效日期起适用；以前的时长仍按以前的规则。"),
         icon="scale",
     )
     record = Record(
         title=_("时间银行的规则"),
         url=request.path,
-        parent=link_records() if request.viewer.can_somewhere(accounts.VERB) else None,
+        parent=build_timebank_link() if request.viewer.can_somewhere(accounts.KEEPER_PERMISSION) else None,
         template="timebank/rules.html",
         facts="timebank/packs.html",
         default_post="choose",
         context=lambda: {
-            "rows": [chosen(row) for row in RuleSet.objects.order_by("-starts_on")[:ROWS]],
-            "packs": packs().values(),
-            "rules_end": rules_end(),
-            "laws": laws(),
+            "rows": [summarise_rule_set(row) for row in RuleSet.objects.order_by("-starts_on")[:ROWS]],
+            "packs": load_rule_packs().values(),
+            "rules_end": find_rules_end_date(),
+            "laws": list_legal_requirements(),
         },
     )
     return serve_record(request, record, {"choose": choose}, next_step="choose")

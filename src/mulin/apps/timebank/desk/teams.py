@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank import shared_paper
-from mulin.apps.timebank.actions.accounts import VERB
-from mulin.apps.timebank.forms.proofs import MemberForm
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.forms.proofs import TeamMemberForm
 from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.rules.sentences import spoken
-from mulin.apps.timebank.table import team_table
+from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.table import export_team_rows
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
@@ -34,21 +34,24 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link, Listing, SearchFilter, serve_list
 
 
-def _teams(viewer: Viewer) -> QuerySet[Group]:
-    rows = Group.objects.filter(viewer.build_scope_filter(VERB), kind=GroupKind.TEAM, ended_on=None)
+def _select_volunteer_teams(viewer: Viewer) -> QuerySet[Group]:
+    rows = Group.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION), kind=GroupKind.TEAM, ended_on=None)
     return rows.select_related("place").order_by("place_path", "name", "pk")
 
 
-@declare_page_access(verb=VERB)
-def teams(request: Request) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def list_volunteer_teams(request: Request) -> HttpResponse:
     """List the volunteer teams with this year's totals; the totals cannot be sorted, to avoid a ranking."""
     viewer, year = request.viewer, to_local_date(timezone.now()).year
     listing = Listing(
         title=gettext_lazy("义工联合会"),
         subtitle=_("%(year)s 年，按社区排列，不排名") % {"year": year},
-        rows=_teams(viewer),
-        prepare=partial(served.teams, year),
-        filters=[SearchFilter(_("名称"), ["name", "name_en"], storable=True), build_community_filter(viewer, VERB)],
+        rows=_select_volunteer_teams(viewer),
+        prepare=partial(served.compute_team_totals, year),
+        filters=[
+            SearchFilter(_("名称"), ["name", "name_en"], storable=True),
+            build_community_filter(viewer, KEEPER_PERMISSION),
+        ],
         columns=[
             Column(
                 _("名称"), lambda row: Cell(row[0].title, reverse("timebank:team", args=[row[0].uuid])), sort="name"
@@ -56,27 +59,27 @@ def teams(request: Request) -> HttpResponse:
             Column(_("社区"), lambda row: row[0].place.title, sort="place_path"),
             Column(_("队员人数"), lambda row: row[1], numeric=True),
             Column(_("服务次数"), lambda row: row[2].times, numeric=True),
-            Column(_("服务时长"), lambda row: spoken(row[2].minutes), numeric=True),
+            Column(_("服务时长"), lambda row: format_minutes(row[2].minutes), numeric=True),
         ],
-        export=Export(NOBODY, partial(team_table, year=year)),
+        export=Export(NOBODY, partial(export_team_rows, year=year)),
         primary=Link(_("登记义工队"), reverse("group-new"), "plus") if viewer.can_somewhere("places.edit") else "",
         empty=_("还没有登记义工队"),
     )
     return serve_list(request, listing, "timebank/list.html", {"section": "teams"})
 
 
-@declare_page_access(verb=VERB, post=True)
-def team(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     """List a volunteer team's members; individual hours appear only on their own cards."""
     viewer, now = request.viewer, timezone.now()
-    row, today = gate.get_visible_or_404(_teams(viewer), viewer, "read", uuid=uuid), to_local_date(now)
-    whole, may_edit = served.teams(today.year, [row])[0][2], gate.has_permission(viewer, "edit", row)
+    row, today = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid), to_local_date(now)
+    whole, may_edit = served.compute_team_totals(today.year, [row])[0][2], gate.has_permission(viewer, "edit", row)
     join = Action(
         _("新增队员"),
         lambda form: groups.add_group_member(
             group=row, person=resolve_person_field(form, "name", viewer), by=viewer, now=now
         ),
-        MemberForm,
+        TeamMemberForm,
         note=_("队员今年的服务时长计入本队的合计。"),
         icon="plus",
     )
@@ -91,7 +94,7 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
     listing = Listing(
         title=row.title,
         subtitle=_("%(year)s 年服务次数：%(times)s，时长：%(time)s")
-        % {"year": today.year, "times": whole.times, "time": spoken(whole.minutes)},
+        % {"year": today.year, "times": whole.times, "time": format_minutes(whole.minutes)},
         parent=Link(_("义工联合会"), reverse("timebank:teams")),
         rows=list_group_memberships(row, today, viewer=viewer),
         filters=[SearchFilter(_("姓名"), ["person__name"])],
@@ -121,10 +124,10 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=VERB)
-def team_pdf(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=KEEPER_PERMISSION)
+def download_team_roster(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a volunteer team's roster, to take along and write on."""
     viewer, today = request.viewer, to_local_date(timezone.now())
-    row = gate.get_visible_or_404(_teams(viewer), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
     people = [member.person for member in list_group_memberships(row, today, viewer=viewer)]
-    return shared_paper.team(row, people, today=today)
+    return shared_paper.render_team_roster(row, people, today=today)

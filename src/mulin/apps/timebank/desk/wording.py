@@ -37,7 +37,7 @@ CARD_STATES: dict[str, tuple[Text, str]] = {
     "frozen": (gettext_lazy("已冻结"), "state state--waiting"),
     "closed": (gettext_lazy("已注销"), "state"),
 }
-USES: dict[str, Text] = {
+CARD_USE_LABELS: dict[str, Text] = {
     "redeem": gettext_lazy("兑换服务"),
     "donate": gettext_lazy("捐赠时长"),
     "gift": gettext_lazy("转赠亲属"),
@@ -71,12 +71,12 @@ def build_state_cell(states: dict[str, tuple[Text, str]], code: str) -> Cell:
     return Cell(label, style=style)
 
 
-def build_help_state(row: Help) -> Cell:
+def build_help_state_cell(row: Help) -> Cell:
     """Build a table cell for a help's state; an open objection takes precedence."""
     return build_state_cell(HELP_STATES, DISPUTED if row.objected_at else row.state)
 
 
-def relabel(build: Callable[..., forms.Form]) -> Callable[..., forms.Form]:
+def with_staff_labels(build: Callable[..., forms.Form]) -> Callable[..., forms.Form]:
     """Wrap a form factory so that the form's fields get the labels of staff pages."""
 
     def build_form(*sent: Any) -> forms.Form:
@@ -88,6 +88,6 @@ def relabel(build: Callable[..., forms.Form]) -> Callable[..., forms.Form]:
     return build_form
 
 
-def link_records() -> Link:
+def build_timebank_link() -> Link:
     """Build the link to the time bank's first staff page."""
     return Link(_("爱心储蓄卡"), reverse("timebank:desk"))

@@ -9,13 +9,13 @@ from django import forms
 from django.http import QueryDict
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.timebank.actions.helping import LONGEST
+from mulin.apps.timebank.actions.helping import MAX_HELP_DURATION
 from mulin.apps.timebank.models import Help, Service
 from mulin.core.fields import ClockField, DayField, TokenField
 from mulin.core.records.days import ZONE
 
 
-class AskForm(forms.Form):
+class HelpRequestForm(forms.Form):
     """A form for requesting or offering help."""
 
     key = TokenField()
@@ -32,7 +32,7 @@ class AskForm(forms.Form):
     from_card = forms.BooleanField(label=_("用我卡里存的时间请人"), required=False)
 
 
-class TimesForm(forms.Form):
+class HelpTimesForm(forms.Form):
     """A form for a help's day and its start and end times."""
 
     day = DayField(label=_("哪天"))
@@ -53,22 +53,22 @@ class TimesForm(forms.Form):
         data = self.cleaned_data
         first, last = (datetime.combine(data["day"], data[name], tzinfo=ZONE) for name in ("starts", "ends"))
         morning = last + timedelta(days=1)
-        return first, morning if last < first and morning - first <= LONGEST else last
+        return first, morning if last < first and morning - first <= MAX_HELP_DURATION else last
 
 
-class LateTimesForm(TimesForm):
+class LateHelpTimesForm(HelpTimesForm):
     """A form for a help's times after the recording deadline, with the reason for the delay."""
 
     late_why = forms.CharField(label=_("为什么记晚了"), max_length=200, required=False)
 
 
-class GivenForm(TimesForm):
+class HelpSlipForm(HelpTimesForm):
     """A form for a help's actual times, as a worker copies them from the paper slip."""
 
     signed = forms.BooleanField(label=_("服务单上有服务对象的签名"), required=False)
 
 
-class LateGivenForm(GivenForm, LateTimesForm):
+class LateHelpSlipForm(HelpSlipForm, LateHelpTimesForm):
     """A form for entering a help's paper slip late, with the reason for the delay."""
 
 
@@ -79,7 +79,7 @@ class ObjectionForm(forms.Form):
     words = forms.CharField(label=_("实际是怎样的"), max_length=200, required=False, help_text=_("只有社工看得到"))
 
 
-class AnswerForm(forms.Form):
+class ObjectionAnswerForm(forms.Form):
     """A form for the decision on an objection, after both sides were asked."""
 
     counts = forms.ChoiceField(
@@ -90,26 +90,26 @@ class AnswerForm(forms.Form):
     answer = forms.CharField(label=_("查下来是怎么回事"), max_length=200, help_text=_("两边都会看到"))
 
 
-class PeopleForm(forms.Form):
+class HelpPeopleForm(forms.Form):
     """A form for correcting a help's helper and recipient."""
 
     helper = forms.CharField(label=_("谁去帮忙"), max_length=120)
     served = forms.CharField(label=_("帮谁"), max_length=120, required=False, help_text=_("帮社区办活动的，空着"))
 
 
-class WhyForm(forms.Form):
+class RejectHelpForm(forms.Form):
     """A form for the reason why a help is rejected."""
 
     why = forms.CharField(label=_("为什么"), max_length=200, help_text=_("志愿者会看到"))
 
 
-class DeclineForm(WhyForm):
+class DeclineApplicationForm(RejectHelpForm):
     """A form for the reason why a card application is declined."""
 
     why = forms.CharField(label=_("为什么"), max_length=200, help_text=_("本人会看到"))
 
 
-class PlanForm(TimesForm):
+class PlanHelpForm(HelpTimesForm):
     """A form for arranging a help in advance."""
 
     key = TokenField()

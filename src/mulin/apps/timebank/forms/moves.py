@@ -12,18 +12,30 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.timebank.models import Relation, Service
 from mulin.core.fields import TokenField, WholeNumberField
 
-TIME = ("hours", "minutes")
+DURATION_FIELDS = ("hours", "minutes")
 # what can be done with a card: its title (a wish, where the statement says what was done), what is said, the fields
-MOVES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
+CARD_USES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
     "redeem": (
         _("兑换服务"),
         _("社区找一位邻居来帮。帮完了才从卡里扣时间；找不到人，时间还在卡里。"),
-        ("service", *TIME, "words"),
+        ("service", *DURATION_FIELDS, "words"),
     ),
-    "donate": (pgettext_lazy("想", "捐给公益时间池"), _("留给自己没有存时间、又要人帮的邻居。"), TIME),
-    "gift": (pgettext_lazy("想", "转给亲属"), _("由另一位社工核对是不是亲属，再转过去。"), ("to", "relation", *TIME)),
-    "grant": (_("请公益时间池帮一把"), _("卡里没有时间、又要人帮，可以请大家捐的时间帮一把。"), (*TIME, "words")),
-    "writeoff": (_("免掉欠的时间"), _("更正时垫上的时间，还不上的可以免掉。由另一位同事来定。"), (*TIME, "words")),
+    "donate": (pgettext_lazy("想", "捐给公益时间池"), _("留给自己没有存时间、又要人帮的邻居。"), DURATION_FIELDS),
+    "gift": (
+        pgettext_lazy("想", "转给亲属"),
+        _("由另一位社工核对是不是亲属，再转过去。"),
+        ("to", "relation", *DURATION_FIELDS),
+    ),
+    "grant": (
+        _("请公益时间池帮一把"),
+        _("卡里没有时间、又要人帮，可以请大家捐的时间帮一把。"),
+        (*DURATION_FIELDS, "words"),
+    ),
+    "writeoff": (
+        _("免掉欠的时间"),
+        _("更正时垫上的时间，还不上的可以免掉。由另一位同事来定。"),
+        (*DURATION_FIELDS, "words"),
+    ),
     "lapse": (_("清掉过期的时间"), _("现在的规则里，时间存久了会过期。由另一位同事核对以后清掉。"), ()),
     "close": (
         _("注销这张卡"),
@@ -31,10 +43,10 @@ MOVES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
         ("to", "relation"),
     ),
 }
-OWN = ("redeem", "donate", "gift", "grant")  # what she can do herself, on a phone
+SELF_SERVICE_USES = ("redeem", "donate", "gift", "grant")  # what she can do herself, on a phone
 
 
-class MoveForm(forms.Form):
+class CardUseForm(forms.Form):
     """A form for one use of a time-bank card, with only the fields that this use needs."""
 
     key = TokenField(max_length=64)
@@ -47,7 +59,7 @@ class MoveForm(forms.Form):
 
     def __init__(self, what: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        for name in set(self.fields) - {"key", *MOVES[what][2]}:
+        for name in set(self.fields) - {"key", *CARD_USES[what][2]}:
             del self.fields[name]
         if what == "redeem" and self.is_bound and "service" not in self.data:  # a page opened before an upgrade
             self.fields["service"].required = False

@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.timebank.rules.packs import packs
+from mulin.apps.timebank.rules.packs import load_rule_packs
 from mulin.core.fields import DayField, WholeNumberField
 
 # what is typed, the figure of the rules it is, and how much one of it counts there
@@ -19,7 +19,7 @@ FIGURES = {
 }
 
 
-class NumberForm(forms.Form):
+class CertificateNumberForm(forms.Form):
     """A form for the number printed on a certificate."""
 
     UNKNOWN = _("没有这个编号的证明。请再对一遍；没有抄错的话，这张证明不是这里开的。")
@@ -31,19 +31,19 @@ class NumberForm(forms.Form):
     )
 
 
-class MemberForm(forms.Form):
+class TeamMemberForm(forms.Form):
     """A form for naming a new member of a volunteer team."""
 
     name = forms.CharField(label=_("队员"), max_length=120, help_text=_("姓名或爱心储蓄卡的卡号"))
 
 
-class ReportedForm(forms.Form):
+class MarkReportedForm(forms.Form):
     """A form for the date of the export that was entered in the national volunteer system."""
 
     before = DayField(label=_("导出日期"))
 
 
-class RulesForm(forms.Form):
+class RuleSetForm(forms.Form):
     """A form for adopting a rule pack from a given day, optionally with local figures."""
 
     pack = forms.ChoiceField(label=_("参照规则"))
@@ -67,7 +67,7 @@ class RulesForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["pack"].choices = [(code, pack.title) for code, pack in packs().items()]  # type: ignore[attr-defined]
+        self.fields["pack"].choices = [(code, pack.title) for code, pack in load_rule_packs().items()]  # type: ignore[attr-defined]
 
     def said(self) -> dict[str, Any]:
         """Return the cleaned data, with the sub-district's own figures converted to the ledger's units."""

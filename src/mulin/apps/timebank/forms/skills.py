@@ -11,7 +11,7 @@ from mulin.apps.timebank.models import Service
 from mulin.core.fields import TokenField
 
 
-class _ForSomebody(forms.Form):
+class _OnBehalfForm(forms.Form):
     key = TokenField(max_length=64)
     who = forms.CharField(label=_("替谁记"), max_length=200, help_text=_("扫邻里卡，或者写姓名和门牌"))
 
@@ -21,7 +21,7 @@ class _ForSomebody(forms.Form):
             del self.fields["who"]
 
 
-class OfferForm(_ForSomebody):
+class SkillOfferForm(_OnBehalfForm):
     """A form for a resident's skill and the consent to publish it."""
 
     words = forms.CharField(label=_("会做什么"), max_length=120, help_text=_("照本人的话写，像：收音机不响了找我"))
@@ -32,7 +32,7 @@ class OfferForm(_ForSomebody):
     )
 
 
-class WantForm(_ForSomebody):
+class SkillRequestForm(_OnBehalfForm):
     """A form for requesting a neighbour's skill."""
 
     words = forms.CharField(label=_("要做什么、为什么"), required=False, max_length=200)

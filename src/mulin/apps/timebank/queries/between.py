@@ -14,7 +14,7 @@ from mulin.core.places.queries import get_community_path, list_communities
 
 
 @dataclass(frozen=True)
-class Standing:
+class CommunityBalance:
     """A community's minutes given to other communities, received from them, and settled so far."""
 
     path: str
@@ -29,7 +29,7 @@ class Standing:
         return self.gave - self.got - self.settled
 
 
-def standing() -> list[Standing]:
+def compute_community_balances() -> list[CommunityBalance]:
     """Return every community's balance of hours with the others; the open minutes sum to 0."""
     every = list(list_communities())
     known, gave, got = {one.path for one in every}, defaultdict[str, int](int), defaultdict[str, int](int)
@@ -41,24 +41,29 @@ def standing() -> list[Standing]:
             got[there] += minutes
     accounts = Account.objects.filter(kind="partner").values_list("owner", "posted")
     settled = {owner.removeprefix("place:"): posted for owner, posted in accounts}
-    return [Standing(one.path, one.title, gave[one.path], got[one.path], settled.get(one.path, 0)) for one in every]
+    return [
+        CommunityBalance(one.path, one.title, gave[one.path], got[one.path], settled.get(one.path, 0)) for one in every
+    ]
 
 
-def lines_of(row: Clearing) -> dict[str, int]:
+def parse_settlement_lines(row: Clearing) -> dict[str, int]:
     """Return a settlement's minutes by community path."""
     lines: dict[str, int] = json.loads(row.lines)
     return lines
 
 
-def named(row: Clearing, titles: Mapping[str, str]) -> list[tuple[str, str, int]]:
+def list_settlement_debts(row: Clearing, titles: Mapping[str, str]) -> list[tuple[str, str, int]]:
     """Return who owes whom how many minutes in a settlement, using the communities' current names."""
-    return [(titles.get(who, who), titles.get(to, to), minutes) for who, to, minutes in owing(lines_of(row))]
+    return [
+        (titles.get(who, who), titles.get(to, to), minutes)
+        for who, to, minutes in compute_debts_from_balances(parse_settlement_lines(row))
+    ]
 
 
-def owing(lines: Mapping[str, int]) -> list[tuple[str, str, int]]:
+def compute_debts_from_balances(lines: Mapping[str, int]) -> list[tuple[str, str, int]]:
     """Return who owes whom how many minutes, matching the largest debtor with the largest creditor each time.
 
-    >>> owing({"a": 90, "b": -60, "c": -30})
+    >>> compute_debts_from_balances({"a": 90, "b": -60, "c": -30})
     [('b', 'a', 60), ('c', 'a', 30)]
     """
     left, found = dict(lines), []

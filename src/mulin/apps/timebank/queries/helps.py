@@ -15,41 +15,43 @@ from mulin.core.people.availability import BusyPeriod
 State = Help.State
 # what the desk looks at, the most urgent first
 DISPUTED = "disputed"  # a pile, but no state: help keeps its state while an objection is looked into
-PILES = (DISPUTED, State.CONFIRMED, State.HELD, State.GIVEN, State.ASKED, State.OFFERED, State.PLANNED)
-COUNTED = Case(When(state=State.CREDITED, then=F("minutes")), default=0, output_field=IntegerField())
+WORK_QUEUES = (DISPUTED, State.CONFIRMED, State.HELD, State.GIVEN, State.ASKED, State.OFFERED, State.PLANNED)
+CREDITED_MINUTES = Case(When(state=State.CREDITED, then=F("minutes")), default=0, output_field=IntegerField())
 
 
-def of_state(viewer: Viewer, state: str) -> QuerySet[Help]:
+def select_help_in_state(viewer: Viewer, state: str) -> QuerySet[Help]:
     """Return a worker's help records in one state: open ones oldest first, decided ones latest first."""
     rows = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
     rows = rows.filter(objected_at__isnull=False) if state == DISPUTED else rows.filter(state=state, objected_at=None)
-    return rows.order_by("planned_from", "asked_at", "pk") if state in PILES else rows.order_by("-decided_at", "-pk")
+    return (
+        rows.order_by("planned_from", "asked_at", "pk") if state in WORK_QUEUES else rows.order_by("-decided_at", "-pk")
+    )
 
 
-def piles(viewer: Viewer) -> dict[str, int]:
+def count_help_by_queue(viewer: Viewer) -> dict[str, int]:
     """Count the help records in each of a worker's queues."""
     rows = gate.filter_visible(Help.objects.all(), viewer, "desk").filter(
-        Q(state__in=PILES) | Q(objected_at__isnull=False)
+        Q(state__in=WORK_QUEUES) | Q(objected_at__isnull=False)
     )
     pile = Case(When(objected_at=None, then=F("state")), default=Value(DISPUTED))
     found = dict(rows.annotate(pile=pile).order_by().values_list("pile").annotate(n=Count("pk")))
-    return {state: found.get(state, 0) for state in PILES}
+    return {state: found.get(state, 0) for state in WORK_QUEUES}
 
 
-def unreported(viewer: Viewer, before: datetime) -> QuerySet[Help]:
+def select_unreported_help(viewer: Viewer, before: datetime) -> QuerySet[Help]:
     """Return help decided before a moment whose minutes differ from those in the national volunteer system."""
     rows = gate.filter_visible(Help.objects.select_related("helper"), viewer, "desk")
     rows = rows.filter(state__in=[State.CREDITED, State.REFUSED, State.DROPPED], decided_at__lt=before)
-    return rows.exclude(helper=None).exclude(reported=COUNTED).order_by("ended", "pk")
+    return rows.exclude(helper=None).exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
 
 
-def of_person(person: str) -> QuerySet[Help]:
+def select_help_of_person(person: str) -> QuerySet[Help]:
     """Return all help that a person gave or received, latest first."""
     rows = Help.objects.filter(Q(helper__uuid=person) | Q(served__uuid=person))
     return rows.select_related("helper", "served").order_by("-asked_at", "-pk")
 
 
-def coming(people: Collection[int], first: datetime, last: datetime) -> list[BusyPeriod]:
+def list_helper_busy_spans(people: Collection[int], first: datetime, last: datetime) -> list[BusyPeriod]:
     """Return when these people are planned to help between two moments, for checking availability."""
     rows = Help.objects.filter(
         helper__in=people, state=State.PLANNED, planned_from__lt=last, planned_until__gt=first
@@ -59,7 +61,7 @@ def coming(people: Collection[int], first: datetime, last: datetime) -> list[Bus
     ]
 
 
-def others(row: Help) -> QuerySet[Help]:
+def select_help_between_same_people(row: Help) -> QuerySet[Help]:
     """Return the other credited or held help between a help's two people, for its approver to see."""
     if row.helper_id is None or row.served_id is None:
         return Help.objects.none()
@@ -68,10 +70,10 @@ def others(row: Help) -> QuerySet[Help]:
     return rows.exclude(pk=row.pk).select_related("helper").order_by("-began")
 
 
-def year_of(text: str, today: date) -> int:
+def parse_year(text: str, today: date) -> int:
     """Parse a four-digit year, limited to between 2000 and this year; default to this year.
 
-    >>> year_of("2025", date(2026, 1, 1)), year_of("x", date(2026, 1, 1))
+    >>> parse_year("2025", date(2026, 1, 1)), parse_year("x", date(2026, 1, 1))
     (2025, 2026)
     """
     asked = int(text) if text.isascii() and text.isdecimal() and len(text) == 4 else today.year

@@ -8,10 +8,10 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.timebank.book import policy_of
+from mulin.apps.timebank.book import build_ledger_policy
 from mulin.apps.timebank.models import Relation, RuleSet
-from mulin.apps.timebank.rules.packs import packs
-from mulin.apps.timebank.rules.sentences import spoken
+from mulin.apps.timebank.rules.packs import load_rule_packs
+from mulin.apps.timebank.rules.sentences import format_minutes
 from mulin.core.language import is_english_active
 from mulin.engines.ledger import Policy
 
@@ -19,7 +19,7 @@ YEAR = 365  # days
 
 
 @dataclass(frozen=True)
-class Chosen:
+class RuleSetSummary:
     """A rule set for display: its dates, title, description and source."""
 
     starts_on: date
@@ -29,27 +29,35 @@ class Chosen:
     source: str
 
 
-def rules_end() -> date | None:
+def find_rules_end_date() -> date | None:
     """Return the last day covered by the time bank's rules, or None if the latest rules have no end."""
     return RuleSet.objects.order_by("-starts_on").values_list("ends_on", flat=True).first()
 
 
-def chosen(row: RuleSet) -> Chosen:
+def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
     """Describe a rule set: a city's pack in its own words, the sub-district's own rules from their figures."""
-    pack = packs().get(row.pack)
+    pack = load_rule_packs().get(row.pack)
     if pack is not None:
         same = row.figures == canon.dumps(pack.figures)  # the pack may have been corrected since it was chosen
-        return Chosen(row.starts_on, row.ends_on, pack.title, pack.note if same else _said(policy_of(row)), pack.source)
-    return Chosen(row.starts_on, row.ends_on, _("本地自己定的"), _said(policy_of(row)), row.source)
+        return RuleSetSummary(
+            row.starts_on,
+            row.ends_on,
+            pack.title,
+            pack.note if same else _describe_rule_figures(build_ledger_policy(row)),
+            pack.source,
+        )
+    return RuleSetSummary(
+        row.starts_on, row.ends_on, _("本地自己定的"), _describe_rule_figures(build_ledger_policy(row)), row.source
+    )
 
 
-def _said(rules: Policy) -> str:
+def _describe_rule_figures(rules: Policy) -> str:
     space, comma = (" ", ", ") if is_english_active() else ("", "、")
     said = []
     if rules.day_cap:
-        said.append(_("一天最多记 %(time)s。") % {"time": spoken(rules.day_cap)})
+        said.append(_("一天最多记 %(time)s。") % {"time": format_minutes(rules.day_cap)})
     if rules.store_cap:
-        said.append(_("一个人最多存 %(time)s，多出来的进公益时间池。") % {"time": spoken(rules.store_cap)})
+        said.append(_("一个人最多存 %(time)s，多出来的进公益时间池。") % {"time": format_minutes(rules.store_cap)})
     if rules.expiry_days:
         said.append(_("存满 %(n)s 年没有用的过期。") % {"n": rules.expiry_days // YEAR})
     if rules.redeem_age:

@@ -10,11 +10,11 @@ from mulin.apps.timebank.checks import CHAIN
 from mulin.apps.timebank.models import Posting
 from mulin.core.records.queries import find_latest_sealed_day
 
-SHOWN = 16  # characters of a hash that people compare
+HASH_PREFIX_LENGTH = 16  # characters of a hash that people compare
 
 
 @dataclass(frozen=True)
-class Sealed:
+class AnchoredHead:
     """The ledger's row count and last hash on one day, with that day's check code."""
 
     day: date
@@ -23,16 +23,20 @@ class Sealed:
     code: str
 
 
-def sealed() -> Sealed | None:
+def find_anchored_head() -> AnchoredHead | None:
     """Return the ledger head recorded in the latest daily check code, or None if there is none yet."""
     day = find_latest_sealed_day()
     end = json.loads(day.heads).get(CHAIN) if day else None
-    return Sealed(day.date, end["seq"], end["head"][:SHOWN], day.code) if day and end and end["seq"] else None
+    return (
+        AnchoredHead(day.date, end["seq"], end["head"][:HASH_PREFIX_LENGTH], day.code)
+        if day and end and end["seq"]
+        else None
+    )
 
 
-def end_at(typed: str) -> tuple[int, str] | None:
+def find_row_hash(typed: str) -> tuple[int, str] | None:
     """Return the number and current hash prefix of the ledger row whose number was typed, or None."""
-    if not (typed.isascii() and typed.isdecimal() and len(typed) < SHOWN):
+    if not (typed.isascii() and typed.isdecimal() and len(typed) < HASH_PREFIX_LENGTH):
         return None
     found = Posting.objects.filter(number=int(typed)).values_list("number", "hash").first()
-    return (found[0], found[1][:SHOWN]) if found else None
+    return (found[0], found[1][:HASH_PREFIX_LENGTH]) if found else None

@@ -15,9 +15,11 @@ from mulin.apps.timebank import book
 from mulin.apps.timebank.models import Account, Posting, Service
 from mulin.engines.ledger import in_force, lapsing
 
-MOVED = ("posted", "settled")
-UNDONE = frozenset({"gift", "donate", "redeem", "grant"})  # what a worker may take back; help has its own correction
-IN: dict[str, str | Promise] = {
+EFFECTIVE_PHASES = ("posted", "settled")
+REVERSIBLE_KINDS = frozenset(
+    {"gift", "donate", "redeem", "grant"}
+)  # what a worker may take back; help has its own correction
+INCOMING_LABELS: dict[str, str | Promise] = {
     "earn": _("帮了邻居"),
     "exchange": _("帮了邻居"),
     "gift": _("亲属转给您"),
@@ -29,7 +31,7 @@ IN: dict[str, str | Promise] = {
     "receive": _("从别的社区转来"),
     "writeoff": _("免掉欠的时间"),
 }
-OUT: dict[str, str | Promise] = {
+OUTGOING_LABELS: dict[str, str | Promise] = {
     "exchange": _("请邻居帮忙"),
     "gift": _("转给亲属"),
     "join": _("并到您的另一张卡"),
@@ -44,7 +46,7 @@ OUT: dict[str, str | Promise] = {
 
 
 @dataclass(frozen=True)
-class Line:
+class StatementLine:
     """One line of a card's statement: time, description, signed minutes and the resulting balance.
 
     `undo` is its ledger row number if a worker may reverse it at the counter, else 0.
@@ -58,7 +60,7 @@ class Line:
 
 
 @dataclass(frozen=True)
-class Statement:
+class CardStatement:
     """A time-bank account as its holder reads it, latest line first."""
 
     account: int
@@ -66,20 +68,20 @@ class Statement:
     status: str
     waiting: int
     owed: int
-    lines: tuple[Line, ...]
+    lines: tuple[StatementLine, ...]
 
 
-def expired(account: int, now: datetime) -> int:
+def compute_expired_minutes(account: int, now: datetime) -> int:
     """Return an account's minutes that have expired under today's rules; 0 if these rules have no expiry."""
-    rules, at = in_force(book.policies(), book.seconds(now)), book.seconds(now)
+    rules, at = in_force(book.list_ledger_policies(), book.to_ledger_timestamp(now)), book.to_ledger_timestamp(now)
     if rules is None or rules.expiry_days is None:
         return 0
     rows: list[Any] = list(Posting.objects.filter(Q(src=account) | Q(dst=account)).order_by("number"))
     return lapsing(rows, account, at, rules)
 
 
-def _what(row: Posting, held: dict[int, str], *, comes: bool) -> str:
-    words = str((IN if comes else OUT).get(row.kind, row.kind))
+def _describe_posting(row: Posting, held: dict[int, str], *, comes: bool) -> str:
+    words = str((INCOMING_LABELS if comes else OUTGOING_LABELS).get(row.kind, row.kind))
     basis = held.get(row.settles or 0, row.basis)
     if row.kind in {"earn", "exchange"} and basis:
         service = json.loads(basis).get("visit", {}).get("service", "")
@@ -88,23 +90,23 @@ def _what(row: Posting, held: dict[int, str], *, comes: bool) -> str:
     return words
 
 
-def statement_of(account: int) -> Statement:
+def build_card_statement(account: int) -> CardStatement:
     """Build an account's statement with every posting that changed its balance."""
     row = Account.objects.filter(pk=account).first()
-    rows = list(Posting.objects.filter(Q(src=account) | Q(dst=account), phase__in=MOVED).order_by("-number"))
+    rows = list(Posting.objects.filter(Q(src=account) | Q(dst=account), phase__in=EFFECTIVE_PHASES).order_by("-number"))
     back = {one.reverses for one in rows if one.reverses}
     settled = [one.settles for one in rows if one.settles]
     held = dict(Posting.objects.filter(number__in=settled).values_list("number", "basis")) if settled else {}
     lines = tuple(
-        Line(
+        StatementLine(
             datetime.fromtimestamp(one.at, UTC),
-            _what(one, held, comes=one.dst == account),
+            _describe_posting(one, held, comes=one.dst == account),
             one.minutes if one.dst == account else -one.minutes,
             (one.dst_after if one.dst == account else one.src_after) or 0,
-            one.number if one.kind in UNDONE and one.number not in back and "#" not in one.key else 0,
+            one.number if one.kind in REVERSIBLE_KINDS and one.number not in back and "#" not in one.key else 0,
         )
         for one in rows
     )
     if row is None:
-        return Statement(account, 0, "open", 0, 0, lines)
-    return Statement(account, row.posted, row.status, row.held_in, row.owed, lines)
+        return CardStatement(account, 0, "open", 0, 0, lines)
+    return CardStatement(account, row.posted, row.status, row.held_in, row.owed, lines)

@@ -9,7 +9,7 @@ from mulin.apps.timebank.models import Help, Service
 from mulin.core.places.queries import get_community_path, get_community_title
 
 
-class Wanted(NamedTuple):
+class ServiceDemand(NamedTuple):
     """The number of open requests for one service in one community."""
 
     path: str
@@ -32,7 +32,7 @@ class Wanted(NamedTuple):
         return get_community_title(self.path)
 
 
-def wanted(home: str = "") -> list[Wanted]:
+def list_unmet_requests(home: str = "") -> list[ServiceDemand]:
     """Return the open requests by community and service: the `home` community first, then the longest waiting."""
     rows = Help.objects.filter(state=Help.State.ASKED, helper=None, service__in=Service.values).order_by(
         "asked_at", "pk"
@@ -40,4 +40,4 @@ def wanted(home: str = "") -> list[Wanted]:
     counted = Counter(
         (get_community_path(path), service) for path, service in rows.values_list("place_path", "service")
     )
-    return sorted((Wanted(*key, n) for key, n in counted.items()), key=lambda one: one.path != home)
+    return sorted((ServiceDemand(*key, n) for key, n in counted.items()), key=lambda one: one.path != home)

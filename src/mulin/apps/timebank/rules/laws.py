@@ -12,13 +12,13 @@ from mulin.core.records.calendar import get_cached_calendar
 RECORD_DAYS = 10  # working days
 
 
-def record_by(ended: date) -> date:
+def compute_recording_deadline(ended: date) -> date:
     """Return the last day for recording a help that ended on a given day."""
     return get_cached_calendar().add_working_days(ended, RECORD_DAYS)
 
 
 @dataclass(frozen=True)
-class Law:
+class LegalRequirement:
     """A binding rule with its legal source and effective date."""
 
     rule: str
@@ -26,16 +26,18 @@ class Law:
     since: date
 
 
-def laws() -> list[Law]:
+def list_legal_requirements() -> list[LegalRequirement]:
     """Return the legal requirements that the time bank's pages display."""
     regulations, measures = date(2017, 12, 1), date(2021, 2, 1)
     return [
-        Law(
+        LegalRequirement(
             _("帮完以后 %(n)s 个工作日内要记下。") % {"n": RECORD_DAYS},
             _("志愿服务记录与证明出具办法第十一条"),
             measures,
         ),
-        Law(_("证明上写明服务时间、服务内容和记录单位。"), _("志愿服务记录与证明出具办法第十五条"), measures),
-        Law(_("可能有人身危险的，先买人身意外伤害保险。"), _("志愿服务条例第十七条"), regulations),
-        Law(_("服务时间要录入全国志愿服务信息系统。"), _("志愿服务条例第十九条"), regulations),
+        LegalRequirement(
+            _("证明上写明服务时间、服务内容和记录单位。"), _("志愿服务记录与证明出具办法第十五条"), measures
+        ),
+        LegalRequirement(_("可能有人身危险的，先买人身意外伤害保险。"), _("志愿服务条例第十七条"), regulations),
+        LegalRequirement(_("服务时间要录入全国志愿服务信息系统。"), _("志愿服务条例第十九条"), regulations),
     ]

@@ -15,14 +15,14 @@ from mulin.core.language import choose_localized_name
 from mulin.engines.ledger import Policy, flaws
 
 FOLDER = Path(__file__).parent.parent / "packs"
-FIRST = "mulin"
-OWN = "own"  # no pack: figures the street laid down itself
-EVEN = (1, 1)
+DEFAULT_PACK = "mulin"
+LOCAL_PACK = "own"  # no pack: figures the street laid down itself
+ONE_TO_ONE_RATE = (1, 1)
 GRACE = 15  # minutes before and after the plan that still count
 
 
 @dataclass(frozen=True)
-class Pack:
+class RulePack:
     """One city's time-bank rules; `figures` are the fields of the ledger engine's `Policy`."""
 
     code: str
@@ -46,17 +46,17 @@ class Pack:
 
 
 @cache
-def packs() -> dict[str, Pack]:
+def load_rule_packs() -> dict[str, RulePack]:
     """Return all rule packs by code, the default one first."""
     found = []
-    for path in sorted(FOLDER.glob("*.toml"), key=lambda path: (path.stem != FIRST, path.stem)):
+    for path in sorted(FOLDER.glob("*.toml"), key=lambda path: (path.stem != DEFAULT_PACK, path.stem)):
         data = tomllib.loads(path.read_text(encoding="utf-8"))
-        rates = dict.fromkeys(Service.values, EVEN) | data["figures"].pop("rates", {})
+        rates = dict.fromkeys(Service.values, ONE_TO_ONE_RATE) | data["figures"].pop("rates", {})
         figures = {"rates": rates, "grace": GRACE, **data.pop("figures")}
-        found.append(Pack(path.stem, data, figures))
+        found.append(RulePack(path.stem, data, figures))
     return {pack.code: pack for pack in found}
 
 
-def uncovered(rules: Iterable[Policy]) -> list[tuple[date, date | None]]:
+def list_rule_gaps(rules: Iterable[Policy]) -> list[tuple[date, date | None]]:
     """Return the date ranges between the first and last rule set that have no rules, or two sets."""
     return [(flaw.first, flaw.last) for flaw in flaws(rules) if flaw.code in {"gap", "overlap", "empty"}]

@@ -7,13 +7,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 HOUR = 60
-MINUTES = frozenset({"room", "space", "cap", "credited", "most", "owed", "posted"})
+DURATION_FIGURES = frozenset({"room", "space", "cap", "credited", "most", "owed", "posted"})
 
 
-def spoken(minutes: int) -> str:
+def format_minutes(minutes: int) -> str:
     """Format minutes as hours and minutes in the active language.
 
-    >>> spoken(200), spoken(-60), spoken(45)
+    >>> format_minutes(200), format_minutes(-60), format_minutes(45)
     ('3 小时 20 分钟', '−1 小时', '45 分钟')
     """
     hours, rest = divmod(abs(minutes), HOUR)
@@ -25,7 +25,7 @@ def spoken(minutes: int) -> str:
     return ("−" if minutes < 0 else "") + " ".join(parts)
 
 
-SAID: dict[str, str | Promise] = {
+REFUSAL_MESSAGES: dict[str, str | Promise] = {
     "key_reused": gettext_lazy("这张条子已经记过，内容不一样。请找出原来的那张核对。"),
     "no_account": gettext_lazy("没有这个账户，请核对账号。"),
     "same_account": gettext_lazy("不能转给自己。"),
@@ -61,17 +61,17 @@ SAID: dict[str, str | Promise] = {
 }
 
 
-def refusal(code: str, detail: str = "") -> str:
+def describe_ledger_refusal(code: str, detail: str = "") -> str:
     """Return the readable message for a ledger refusal code, with its figures filled in.
 
-    >>> refusal("day_cap", "cap=120 credited=90")
+    >>> describe_ledger_refusal("day_cap", "cap=120 credited=90")
     '一天最多记 2 小时，那天已经记了 1 小时 30 分钟。'
     """
     figures: dict[str, str] = {}
     for part in detail.split():
         name, _sign, value = part.partition("=")
-        figures[name] = spoken(int(value)) if name in MINUTES else value
+        figures[name] = format_minutes(int(value)) if name in DURATION_FIGURES else value
     try:
-        return str(SAID[code]) % figures
+        return str(REFUSAL_MESSAGES[code]) % figures
     except KeyError:
         return _("账本没有接受这一笔（%(code)s %(detail)s）。") % {"code": code, "detail": detail}

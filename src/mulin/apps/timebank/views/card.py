@@ -16,11 +16,11 @@ from django.views.decorators.cache import never_cache
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import helping, objecting, proving
-from mulin.apps.timebank.forms.helps import AskForm, ObjectionForm, TimesForm
-from mulin.apps.timebank.forms.moves import MOVES, OWN
+from mulin.apps.timebank.forms.helps import HelpRequestForm, HelpTimesForm, ObjectionForm
+from mulin.apps.timebank.forms.moves import CARD_USES, SELF_SERVICE_USES
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.queries.statement import statement_of
+from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
@@ -30,108 +30,114 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-ROWS, ASKED = 10, 3
-LATELY = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
+ROWS, APPLICATIONS_SHOWN = 10, 3
+OBJECTION_DISPLAY_PERIOD = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
 State = Help.State
 
 
 @declare_page_access(signed_in=True, post=True)
 @never_cache
-def mine(request: Request) -> HttpResponse:
+def show_own_card(request: Request) -> HttpResponse:
     """Show the viewer's time-bank balance, statement and open help, with a form to request or offer help."""
     viewer, now = request.viewer, timezone.now()
     person = get_signed_in_resident(viewer)
-    form = AskForm(request.POST or None)
+    form = HelpRequestForm(request.POST or None)
     if form.is_valid():
         data = form.cleaned_data
         offers = data.pop("side") == "offer"
         with refusal_as_form_error(form):
-            helping.ask(person=person, offers=offers, by=viewer, now=now, **data)
+            helping.request_or_offer_help(person=person, offers=offers, by=viewer, now=now, **data)
             messages.success(request, _("记下了。社工找到合适的邻居，就来跟您约时间。"))
             return redirect("timebank:mine")
     holder = Holder.objects.filter(person=person).first()
-    card = statement_of(holder.account) if holder else None
+    card = build_card_statement(holder.account) if holder else None
     over = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
-    under_way = helps.of_person(viewer.person).filter(~over | Q(served=person, decided_at__gt=now - LATELY))
+    under_way = helps.select_help_of_person(viewer.person).filter(
+        ~over | Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
+    )
     under_way = under_way.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
     context = {
         "person": person,
         "holder": holder,
         "card": card,
         "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
-        "helps": [(row, _side(row, person)) for row in under_way[:ROWS]],
+        "helps": [(row, _get_role_in_help(row, person)) for row in under_way[:ROWS]],
         "form": form,
-        "asked": Application.objects.filter(person=person).order_by("-pk")[:ASKED],
-        "moves": [(what, MOVES[what][0]) for what in OWN if (holder or what == "grant") and not person.left_on],
+        "asked": Application.objects.filter(person=person).order_by("-pk")[:APPLICATIONS_SHOWN],
+        "moves": [
+            (what, CARD_USES[what][0])
+            for what in SELF_SERVICE_USES
+            if (holder or what == "grant") and not person.left_on
+        ],
     }
     return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
 
 
-def _side(row: Help, person: Person) -> str:
+def _get_role_in_help(row: Help, person: Person) -> str:
     """Return a person's role in a help: `helper` or `served`."""
     return "helper" if row.helper_id == person.pk else "served"
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
-def certify(request: Request) -> HttpResponse:
+def request_hours_certificate(request: Request) -> HttpResponse:
     """Issue the viewer a certificate of hours for this year, the year `before`, or a named year."""
     viewer, now = request.viewer, timezone.now()
     asked = request.POST.get("year", "")
-    year = to_local_date(now).year - 1 if asked == "before" else helps.year_of(asked, to_local_date(now))
+    year = to_local_date(now).year - 1 if asked == "before" else helps.parse_year(asked, to_local_date(now))
     with refusal_as_message(request):
-        row = proving.certify(person=get_signed_in_resident(viewer), year=year, by=viewer, now=now)
+        row = proving.issue_hours_certificate(person=get_signed_in_resident(viewer), year=year, by=viewer, now=now)
         return redirect("timebank:proof_pdf", row.uuid)
     return redirect("timebank:mine")
 
 
 @declare_page_access(signed_in=True)
 @never_cache
-def mine_pdf(request: Request) -> HttpResponse:
+def download_own_statement(request: Request) -> HttpResponse:
     """Return the PDF of the viewer's card statement in large print."""
     person = get_signed_in_resident(request.viewer)
     holder = Holder.objects.filter(person=person).select_related("person").first()
     if holder is None:
         raise Http404
-    return paper.statement(holder, now=timezone.now())
+    return paper.render_card_statement(holder, now=timezone.now())
 
 
-def _do(what: str, row: Help, form: TimesForm, by: Viewer) -> None:
+def _handle_help_button(what: str, row: Help, form: HelpTimesForm, by: Viewer) -> None:
     """Confirm or cancel a help, or record its times, according to the pressed button."""
     now = timezone.now()
     if what == "confirm":
-        helping.confirm(row=row, by=by, now=now)
+        helping.confirm_help(row=row, by=by, now=now)
     elif what == "drop":
-        helping.drop(row=row, by=by, now=now)
+        helping.cancel_help(row=row, by=by, now=now)
     elif form.is_valid():
         began, ended = form.span()
-        helping.given(row=row, began=began, ended=ended, by=by, now=now)
+        helping.record_help_given(row=row, began=began, ended=ended, by=by, now=now)
     else:
         raise Refusal(_("请写清楚哪天、几点到几点。"))
 
 
 @declare_page_access(signed_in=True, post=True)
 @never_cache
-def own_help(request: Request, uuid: UUID) -> HttpResponse:
+def show_own_help(request: Request, uuid: UUID) -> HttpResponse:
     """Show one of the viewer's helps, where the helper records the times and the recipient confirms or objects."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
-    row = gate.get_visible_or_404(helps.of_person(viewer.person), viewer, "read", uuid=uuid)
-    form = TimesForm.for_help(row, request.POST if "day" in request.POST else None)
+    row = gate.get_visible_or_404(helps.select_help_of_person(viewer.person), viewer, "read", uuid=uuid)
+    form = HelpTimesForm.for_help(row, request.POST if "day" in request.POST else None)
     objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
     with catch_refusal() as tried:
         if request.method == "POST" and not objection.errors:
             if objection.is_bound:
-                objecting.object_to(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
+                objecting.object_to_help(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
                 messages.success(request, _("记下了，社工今天会来问清楚。"))
                 return redirect("timebank:own_help", uuid)
-            _do(request.POST.get("do", ""), row, form, viewer)
+            _handle_help_button(request.POST.get("do", ""), row, form, viewer)
             messages.success(request, _("记下了，谢谢您。"))
             return redirect("timebank:mine")
     context = {
         "row": row,
-        "side": _side(row, person),
+        "side": _get_role_in_help(row, person),
         "form": form,
         "wrong": "" if form.errors else tried.why,
-        "objection": objection if objecting.can_object(row, timezone.now()) else None,
+        "objection": objection if objecting.can_object_to_help(row, timezone.now()) else None,
     }
     return render(request, "timebank/own_help.html", context, status=get_form_status_code(request))

@@ -10,13 +10,13 @@ from django.utils import timezone
 
 from mulin import canon
 from mulin.apps.timebank import book, paper, shared_paper
-from mulin.apps.timebank.forms.proofs import NumberForm
+from mulin.apps.timebank.forms.proofs import CertificateNumberForm
 from mulin.apps.timebank.models import Head, Proof, RuleSet
 from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.queries.helps import year_of
-from mulin.apps.timebank.queries.rules import chosen
-from mulin.apps.timebank.queries.sealed import end_at
-from mulin.apps.timebank.rules.laws import laws
+from mulin.apps.timebank.queries.helps import parse_year
+from mulin.apps.timebank.queries.rules import summarise_rule_set
+from mulin.apps.timebank.queries.sealed import find_row_hash
+from mulin.apps.timebank.rules.laws import list_legal_requirements
 from mulin.core import gate
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import proofs
@@ -25,67 +25,67 @@ from mulin.core.submit import INVALID_FORM_STATUS
 
 
 @declare_page_access(everybody=True)
-def bank(request: Request) -> HttpResponse:
+def show_timebank_overview(request: Request) -> HttpResponse:
     """Show the time bank's yearly totals, its current rules, and how to check the ledger."""
     today = to_local_date(timezone.now())
-    number = year_of(request.GET.get("year", ""), today)
+    number = parse_year(request.GET.get("year", ""), today)
     rules = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
-    whole, places = served.year(number)
+    whole, places = served.compute_year_totals(number)
     context = {
         "year": number,
         "before": number - 1,
         "whole": whole,
         "places": places,
-        "pool": served.pool(),
-        "pool_year": served.pool_year(number),
-        "least": served.LEAST,
-        "rules": chosen(rules) if rules else None,
-        "laws": laws(),
+        "pool": served.get_pool_balance(),
+        "pool_year": served.compute_pool_year(number),
+        "least": served.MIN_PUBLIC_HELPERS,
+        "rules": summarise_rule_set(rules) if rules else None,
+        "laws": list_legal_requirements(),
         "head": Head.objects.first(),
-        "asked_row": end_at(request.GET.get("row", "")),
-        "form": NumberForm(),
+        "asked_row": find_row_hash(request.GET.get("row", "")),
+        "form": CertificateNumberForm(),
     }
     return render(request, "timebank/bank.html", context)
 
 
 @declare_page_access(everybody=True)
-def year_pdf(request: Request) -> HttpResponse:
+def download_year_poster(request: Request) -> HttpResponse:
     """Return the PDF of the time bank's yearly totals, for the notice board."""
     today = to_local_date(timezone.now())
-    return shared_paper.year(request, year_of(request.GET.get("year", ""), today), today=today)
+    return shared_paper.render_year_poster(request, parse_year(request.GET.get("year", ""), today), today=today)
 
 
-def _grouped(typed: str) -> str:
+def _normalise_certificate_number(typed: str) -> str:
     plain = canon.read_code(typed)
     return "-".join(plain[start : start + 4] for start in range(0, len(plain), 4))
 
 
 @declare_page_access(everybody=True)
-def proof(request: Request) -> HttpResponse:
+def check_certificate(request: Request) -> HttpResponse:
     """Compare a printed certificate of hours or of learning with today's records."""
-    form, row, holds = NumberForm(request.GET or None), None, False
+    form, row, holds = CertificateNumberForm(request.GET or None), None, False
     now_stands: int | None = 0
     if request.GET and form.is_valid():
         row = (
-            Proof.objects.filter(number=_grouped(form.cleaned_data["number"]))
+            Proof.objects.filter(number=_normalise_certificate_number(form.cleaned_data["number"]))
             .select_related("person", "thread")
             .first()
         )
         if row is None:
-            form.add_error("number", NumberForm.UNKNOWN)
+            form.add_error("number", CertificateNumberForm.UNKNOWN)
         elif row.thread:
             now_stands = proofs.recount_certificate_minutes(row)
         else:
-            rows = served.given(row.first_on, row.last_on, str(row.person.uuid))
+            rows = served.select_credited_postings(row.first_on, row.last_on, str(row.person.uuid))
             now_stands = sum(one.minutes for one in rows)
-            issued = book.seconds(row.issued_at)
+            issued = book.to_ledger_timestamp(row.issued_at)
             # Hours credited after the issue must not hide that some of the certified ones were reversed.
             holds = sum(one.minutes for one in rows if one.at <= issued) >= row.minutes
     context = {
         "form": form,
         "row": row,
         "name": f"{row.person.name[:1]}{'*' * (len(row.person.name) - 1)}" if row else "",
-        "recorder": paper.frame(row.place_path)["community"] if row else "",
+        "recorder": paper.build_letterhead(row.place_path)["community"] if row else "",
         "holds": holds,
         "stands": now_stands,
     }
@@ -95,8 +95,8 @@ def proof(request: Request) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True)
-def proof_pdf(request: Request, uuid: UUID) -> HttpResponse:
+def download_hours_certificate(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a certificate of hours, with the full name, to its holder or a worker."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Proof.objects.select_related("person"), viewer, "read", uuid=uuid, thread=None)
-    return paper.proof(request, row)
+    return paper.render_hours_certificate(request, row)

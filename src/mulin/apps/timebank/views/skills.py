@@ -13,10 +13,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import offering
-from mulin.apps.timebank.actions.accounts import VERB
-from mulin.apps.timebank.forms.skills import OfferForm, WantForm
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.forms.skills import SkillOfferForm, SkillRequestForm
 from mulin.apps.timebank.models import Service, Skill
-from mulin.apps.timebank.queries.wanted import wanted
+from mulin.apps.timebank.queries.wanted import list_unmet_requests
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
@@ -29,9 +29,9 @@ from mulin.core.submit import get_form_status_code, refusal_as_form_error, refus
 ROWS = 20
 
 
-def _form(request: Request, kind: type[OfferForm | WantForm]) -> Form | None:
+def _build_skill_form(request: Request, kind: type[SkillOfferForm | SkillRequestForm]) -> Form | None:
     """Build a skill form for a resident or a worker; return None for anybody else."""
-    worker = request.viewer.can_somewhere(VERB)
+    worker = request.viewer.can_somewhere(KEEPER_PERMISSION)
     if worker or request.viewer.person:
         return kind(request.POST or None, worker=worker)
     if request.method == "POST":
@@ -39,36 +39,38 @@ def _form(request: Request, kind: type[OfferForm | WantForm]) -> Form | None:
     return None
 
 
-def _person(form: Form, viewer: Viewer) -> Person:
+def _get_person_acted_for(form: Form, viewer: Viewer) -> Person:
     return resolve_person_field(form, "who", viewer) if "who" in form.fields else Person.objects.get(uuid=viewer.person)
 
 
-def _volunteer(request: Request) -> HttpResponse:
+def _handle_volunteer_button(request: Request) -> HttpResponse:
     """Record the viewer's offer to meet an open request (the 我来帮 button)."""
     viewer = request.viewer
     if not viewer.person:
         raise Http404
     with refusal_as_message(request):
-        one = next((one for one in wanted() if one.key == request.POST["wanted"]), None)
+        one = next((one for one in list_unmet_requests() if one.key == request.POST["wanted"]), None)
         if one is None:
             raise Refusal(_("这个忙已经有人帮了，谢谢您。"))
         me = Person.objects.get(uuid=viewer.person)
-        made = offering.volunteer(person=me, service=one.service, path=one.path, by=viewer, now=timezone.now())
+        made = offering.volunteer_for_service(
+            person=me, service=one.service, path=one.path, by=viewer, now=timezone.now()
+        )
         messages.success(request, _("谢谢您。%(place)s的社工会来跟您约时间。") % {"place": one.community})
         return redirect("timebank:own_help", made.uuid)
     return redirect("timebank:skills")
 
 
 @declare_page_access(everybody=True, post=True)
-def skills(request: Request) -> HttpResponse:
+def list_skills(request: Request) -> HttpResponse:
     """List the open help requests and the offered skills, with a form to offer one."""
     if "wanted" in request.POST:
-        return _volunteer(request)
-    viewer, form, service = request.viewer, _form(request, OfferForm), request.GET.get("service", "")
+        return _handle_volunteer_button(request)
+    viewer, form, service = request.viewer, _build_skill_form(request, SkillOfferForm), request.GET.get("service", "")
     if form and form.is_valid():
         with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
-            offering.offer(person=_person(form, viewer), by=viewer, now=timezone.now(), **said)
+            offering.publish_skill(person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said)
             messages.success(request, _("登出来了。有邻居要请，社区会来约时间。"))
             return redirect("timebank:skills")
     rows = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
@@ -76,24 +78,26 @@ def skills(request: Request) -> HttpResponse:
     listed = shown.get_page(request.GET.get("page"))
     homes = [(row, get_community_title(row.person.place_path)) for row in listed]
     context = {"form": form, "page": listed, "rows": homes, "services": Service.choices, "service": service}
-    asked = [one for one in wanted(viewer.home) if service not in Service.values or one.service == service]
+    asked = [one for one in list_unmet_requests(viewer.home) if service not in Service.values or one.service == service]
     return render(request, "timebank/skills.html", {**context, "wanted": asked}, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, post=True)
-def skill(request: Request, uuid: UUID) -> HttpResponse:
+def show_skill(request: Request, uuid: UUID) -> HttpResponse:
     """Show an offered skill, which can be requested or withdrawn here."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
     if "withdraw" in request.POST:
-        offering.withdraw(skill=row, by=viewer)
+        offering.withdraw_skill(skill=row, by=viewer)
         messages.success(request, _("撤下来了。"))
         return redirect("timebank:skills")
-    form = None if str(row.person.uuid) == viewer.person else _form(request, WantForm)
+    form = None if str(row.person.uuid) == viewer.person else _build_skill_form(request, SkillRequestForm)
     if form and form.is_valid():
         with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("words", "key")}
-            made = offering.want(skill=row, person=_person(form, viewer), by=viewer, now=timezone.now(), **said)
+            made = offering.request_skill(
+                skill=row, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said
+            )
             messages.success(request, _("记下了。社区来约时间，帮完了记进对方的爱心储蓄卡。"))
             return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", made.uuid)
     home, hers = get_community_title(row.person.place_path), gate.has_permission(viewer, "withdraw", row)

@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.timebank.actions import applying, moving
-from mulin.apps.timebank.forms.moves import MOVES, OWN, MoveForm
+from mulin.apps.timebank.forms.moves import CARD_USES, SELF_SERVICE_USES, CardUseForm
 from mulin.apps.timebank.models import Holder, LostCard
-from mulin.apps.timebank.queries.people import bearing, own_card, relative
+from mulin.apps.timebank.queries.people import get_own_card, get_relative_by_card, match_card_number
 from mulin.core.gate import ANONYMOUS
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
@@ -21,18 +21,18 @@ from mulin.core.people.queries import get_signed_in_resident
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
-def _do(what: str, person: Person, form: MoveForm, request: Request) -> str:
+def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: Request) -> str:
     """Make a donation or enter an application, and return the message to show."""
     by, now, data = request.viewer, timezone.now(), form.cleaned_data
     if what == "donate":
-        holder = own_card(person)
-        moving.donate(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
+        holder = get_own_card(person)
+        moving.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
         return _("捐进公益时间池了，谢谢您。")
-    applying.apply(
+    applying.create_card_application(
         person=person,
         kind=what,
         minutes=form.whole(),
-        to=relative(data["to"]) if "to" in data else None,
+        to=get_relative_by_card(data["to"]) if "to" in data else None,
         relation=data.get("relation", ""),
         service=data.get("service", ""),
         words=data.get("words", ""),
@@ -45,18 +45,18 @@ def _do(what: str, person: Person, form: MoveForm, request: Request) -> str:
 
 @declare_page_access(signed_in=True, post=True)
 @never_cache
-def use(request: Request, what: str) -> HttpResponse:
+def use_own_card(request: Request, what: str) -> HttpResponse:
     """Serve the form for one use of the viewer's own hours."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
-    if what not in OWN:
+    if what not in SELF_SERVICE_USES:
         raise Http404
-    form = MoveForm(what, request.POST or None, own=True)
+    form = CardUseForm(what, request.POST or None, own=True)
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form):
-            messages.success(request, _do(what, person, form, request))
+            messages.success(request, _submit_own_card_use(what, person, form, request))
             return redirect("timebank:mine")
-    title, about, _fields = MOVES[what]
+    title, about, _fields = CARD_USES[what]
     return render(
         request,
         "timebank/use.html",
@@ -66,11 +66,13 @@ def use(request: Request, what: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def card_door(request: Request, number: int) -> HttpResponse:
+def redirect_from_card_code(request: Request, number: int) -> HttpResponse:
     """Redirect a scanned card: a worker to that card, anybody else to their own or the public page."""
     viewer = request.viewer
     if viewer is not ANONYMOUS:
-        rows = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), bearing(number)).select_related("person")
+        rows = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), match_card_number(number)).select_related(
+            "person"
+        )
         if (holder := rows.first()) is not None:
             return redirect("timebank:account", holder.person.uuid)
         if LostCard.objects.filter(

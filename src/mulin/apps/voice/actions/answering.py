@@ -15,16 +15,16 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import promising
-from mulin.apps.voice.actions.clocks import due_day
-from mulin.apps.voice.actions.confidential import refuse_naming_in
+from mulin.apps.voice.actions.clocks import clean_due_date
+from mulin.apps.voice.actions.confidential import forbid_naming_matter_callers
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.accepting import TAKEN_BACK
-from mulin.apps.voice.rules.clock import last_day
+from mulin.apps.voice.rules.accepting import ACCEPTANCE_UNDONE
+from mulin.apps.voice.rules.clock import to_deadline_day
 from mulin.apps.voice.rules.promising import NEAREST
-from mulin.apps.voice.rules.relayed import Relayed
+from mulin.apps.voice.rules.relayed import RelayedAnswer
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.core import gate
 from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
@@ -38,12 +38,14 @@ from mulin.core.records.models import Attachment
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal, require
 
-TO_JUDGE = TimeAllowance(days=WINDOW_DAYS, working_days=5)  # a week of holidays must not pass before anybody can ring
+EVALUATION_WINDOW = TimeAllowance(
+    days=WINDOW_DAYS, working_days=5
+)  # a week of holidays must not pass before anybody can ring
 
 
 @contextmanager
-def _answering(
-    number: str, by: Viewer, now: datetime, key: str = "", verb: str = "answer", *, told: Relayed | None = None
+def _lock_matter_for_unit(
+    number: str, by: Viewer, now: datetime, key: str = "", verb: str = "answer", *, told: RelayedAnswer | None = None
 ) -> Iterator[MatterTransaction]:
     """Lock a matter for a unit's answer, which a worker may record on its behalf.
 
@@ -58,7 +60,7 @@ def _answering(
         transition.store_result(number)
 
 
-def _keep(transition: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
+def _store_public_photos(transition: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
     """Attach photos to the matter as public files and return their SHA-256 hashes."""
     kept = [
         attachments.create_attachment(
@@ -74,23 +76,25 @@ def _keep(transition: MatterTransaction, photos: Sequence[Photo], role: str) -> 
     return [row.sha256 for row in kept]
 
 
-def _said(text: str, why: str) -> str:
+def _require_text(text: str, why: str) -> str:
     if not text.strip():
         raise Refusal(why)
     return text.strip()
 
 
-def accept(*, number: str, by: Viewer, now: datetime, text: str = "", told: Relayed | None = None) -> Matter:
+def accept_matter(
+    *, number: str, by: Viewer, now: datetime, text: str = "", told: RelayedAnswer | None = None
+) -> Matter:
     """Record that the assigned unit accepts responsibility for a matter."""
-    with _answering(number, by, now, told=told) as transition:
+    with _lock_matter_for_unit(number, by, now, told=told) as transition:
         transition.apply_entry("accepted", {"text": text.strip()})
         return transition.save_and_notify()
 
 
-def decline(*, number: str, reason: str, by: Viewer, now: datetime, told: Relayed | None = None) -> Matter:
+def decline_matter(*, number: str, reason: str, by: Viewer, now: datetime, told: RelayedAnswer | None = None) -> Matter:
     """Decline a matter with a reason; it returns to the sub-district office at once and its deadline stays."""
-    why = _said(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
-    with _answering(number, by, now, told=told) as transition:
+    why = _require_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
+    with _lock_matter_for_unit(number, by, now, told=told) as transition:
         office = get_subdistrict_office()
         # The sub-district office is the last resort: there is nobody to return the matter to.
         if transition.matter.holder_id == office.pk:
@@ -99,60 +103,67 @@ def decline(*, number: str, reason: str, by: Viewer, now: datetime, told: Relaye
         return transition.save_and_notify()
 
 
-def promise(
-    *, number: str, what: str, due: date, by: Viewer, now: datetime, key: str = "", told: Relayed | None = None
+def make_commitment(
+    *, number: str, what: str, due: date, by: Viewer, now: datetime, key: str = "", told: RelayedAnswer | None = None
 ) -> Matter:
     """Record a unit's commitment to do something by a date; the same wording again reschedules that commitment.
 
     A date beyond the response class's limit counts only once the community agrees; until then the latest
     permitted date applies.
     """
-    said = _said(what, _("请写明承诺办什么。"))[:300]
-    with _answering(number, by, now, key, told=told) as transition:
+    said = _require_text(what, _("请写明承诺办什么。"))[:300]
+    with _lock_matter_for_unit(number, by, now, key, told=told) as transition:
         if transition.is_replay:
             return transition.matter
-        promising.promise(transition, what=said, due=due, now=now)
+        promising.add_or_reschedule_commitment(transition, what=said, due=due, now=now)
         return transition.save_and_notify()
 
 
-def propose_date(
+def propose_commitment_date(
     *, number: str, due: date, text: str, by: Viewer, now: datetime, key: str = "", commitment: uuid.UUID | None = None
 ) -> Matter:
     """Propose a new date for a commitment: an earlier one applies at once, a later one when a worker agrees.
 
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
-    why = _said(text, _("请写明延期的原因。"))
-    with _answering(number, by, now, key, "owe") as transition:
+    why = _require_text(text, _("请写明延期的原因。"))
+    with _lock_matter_for_unit(number, by, now, key, "owe") as transition:
         if transition.is_replay:
             return transition.matter
-        promising.another_day(transition, promising.chosen(transition, commitment, by), due, why, now)
+        promising.reschedule_commitment(
+            transition, promising.get_commitment_to_reschedule(transition, commitment, by), due, why, now
+        )
         return transition.save_and_notify()
 
 
-def plan(
-    *, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "", told: Relayed | None = None
+def set_next_milestone(
+    *, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "", told: RelayedAnswer | None = None
 ) -> Matter:
     """Mark a matter as planned and record its next milestone with a due date.
 
     The community must agree to a date beyond the response class's limit, to a later date for the same
     milestone, and to any date after a missed milestone.
     """
-    what = _said(text, _("请写明下一步是什么。"))[:300]
-    with _answering(number, by, now, key, told=told) as transition:
+    what = _require_text(text, _("请写明下一步是什么。"))[:300]
+    with _lock_matter_for_unit(number, by, now, key, told=told) as transition:
         if transition.is_replay:
             return transition.matter
-        fact, last = {"text": what, "due": due_day(due, now)}, promising.alone(transition, now)
+        fact, last = (
+            {"text": what, "due": clean_due_date(due, now)},
+            promising.compute_latest_unapproved_date(transition, now),
+        )
         state = transition.state
-        if state.own_due is not None and state.milestone and promising.same_words(state.milestone, what):
-            last = min(last, last_day(state.own_due))
+        if state.own_due is not None and state.milestone and promising.is_same_wording(state.milestone, what):
+            last = min(last, to_deadline_day(state.own_due))
         if due > last:
             fact["until"] = last.isoformat()
         transition.apply_entry("milestone", fact)
         return transition.save_and_notify()
 
 
-def report(*, number: str, text: str, by: Viewer, now: datetime, photos: Sequence[Photo] = (), key: str = "") -> Matter:
+def report_matter_progress(
+    *, number: str, text: str, by: Viewer, now: datetime, photos: Sequence[Photo] = (), key: str = ""
+) -> Matter:
     """Record a progress note on a matter, with optional photos.
 
     Raises
@@ -160,15 +171,17 @@ def report(*, number: str, text: str, by: Viewer, now: datetime, photos: Sequenc
     BadFile
         A photo cannot be kept.
     """
-    what = _said(text, _("请写一句进展。"))
-    with _answering(number, by, now, key, "owe") as transition:
+    what = _require_text(text, _("请写一句进展。"))
+    with _lock_matter_for_unit(number, by, now, key, "owe") as transition:
         if not transition.is_replay:
-            transition.apply_entry("progress", {"text": what, "photos": _keep(transition, photos, "before")})
+            transition.apply_entry(
+                "progress", {"text": what, "photos": _store_public_photos(transition, photos, "before")}
+            )
             transition.save_and_notify()
         return transition.matter
 
 
-def deliver(
+def deliver_commitment(
     *,
     number: str,
     commitment: uuid.UUID,
@@ -188,10 +201,10 @@ def deliver(
     BadFile
         A photo cannot be kept.
     """
-    what = _said(text, _("请写明办成了什么样。"))
+    what = _require_text(text, _("请写明办成了什么样。"))
     if not (photos or without_photo):
         raise Refusal(_("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
-    with _answering(number, by, now, key, "owe") as transition:
+    with _lock_matter_for_unit(number, by, now, key, "owe") as transition:
         if transition.is_replay:
             return transition.matter
         owed = Commitment.objects.select_related("owner").filter(uuid=commitment, matter=transition.matter).first()
@@ -199,8 +212,8 @@ def deliver(
             if not gate.has_permission(by, "answer", transition.matter):
                 raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": owed.owner.title})
             transition.writer.on_behalf_of = f"unit:{owed.owner.uuid}"
-        window = compute_response_deadline(TO_JUDGE, now, rung=True)
-        kept = _keep(transition, photos, "after")
+        window = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
+        kept = _store_public_photos(transition, photos, "after")
         transition.apply_entry(
             "delivered",
             {"id": str(commitment), "text": what, "photos": kept, "window_ends": window.isoformat(), **NEAREST},
@@ -212,12 +225,12 @@ def deliver(
         return transition.save_and_notify()
 
 
-def explain(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
+def explain_cannot_be_done(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
     """Record why a matter cannot be resolved, and on what ground; its speakers may object."""
-    why = _said(text, _("请用大白话说明为什么办不了。"))
-    law = _said(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
-    with _answering(number, by, now) as transition:
-        window = compute_response_deadline(TO_JUDGE, now, rung=True)
+    why = _require_text(text, _("请用大白话说明为什么办不了。"))
+    law = _require_text(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
+    with _lock_matter_for_unit(number, by, now) as transition:
+        window = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
         transition.apply_entry("explained", {"text": why, "ground": law, "window_ends": window.isoformat()})
         Commitment.objects.filter(matter=transition.matter, delivered_at__isnull=True, dropped_at__isnull=True).update(
             dropped_at=now
@@ -225,9 +238,9 @@ def explain(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -
         return transition.save_and_notify()
 
 
-def reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
-    what = _said(text, _("请写下答复。"))
+    what = _require_text(text, _("请写下答复。"))
     with matter_transaction(number, None, by=by, now=now, key=key) as transition:
         formerly = by.groups & transition.state.owners
         if not formerly:
@@ -238,15 +251,15 @@ def reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -
         if transition.is_replay:
             return transition.matter
         if by.can("voice.read", transition.matter.place_path):  # a unit must not learn a name by trying it
-            refuse_naming_in(transition.matter.pk, what)
+            forbid_naming_matter_callers(transition.matter.pk, what)
         transition.apply_entry("replied", {"text": what, "unit": unit.name})
         return transition.save_and_notify()
 
 
-def want_call(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> CallRequest:
+def request_call_to_speaker(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> CallRequest:
     """Ask the service counter to contact a matter's speaker for the unit."""
-    what = _said(text, _("请写明要问什么、什么时候方便。"))[:300]
-    with _answering(number, by, now, key) as transition:
+    what = _require_text(text, _("请写明要问什么、什么时候方便。"))[:300]
+    with _lock_matter_for_unit(number, by, now, key) as transition:
         wanted = (
             CallRequest.objects.filter(matter=transition.matter, text=what).order_by("-pk").first()
             if transition.is_replay
@@ -261,39 +274,39 @@ def want_call(*, number: str, text: str, by: Viewer, now: datetime, key: str = "
         )
 
 
-def _hers(state: rules.Matter, by: Viewer) -> bool:
+def _may_undo_acceptance(state: rules.MatterState, by: Viewer) -> bool:
     """Return whether the viewer belongs to the holding unit, or a worker recorded the acceptance for that unit."""
     return state.holder in by.groups or bool(state.acceptance and state.acceptance.relayed)
 
 
-def open_until(matter: Matter, viewer: Viewer, now: datetime) -> datetime | None:
+def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime) -> datetime | None:
     """Return the time until which the viewer can undo a matter's acceptance, or None.
 
     The register is read only for a matter that has just changed.
     """
     fresh = matter.phase == rules.Phase.ACCEPTED and way_back.find_undo_deadline(matter.thread.changed_at, now)
     state = (
-        rules.fold(load_thread_entries(matter.thread))
+        rules.fold_matter_entries(load_thread_entries(matter.thread))
         if fresh and gate.has_permission(viewer, "answer", matter)
         else None
     )
     return (
         way_back.find_undo_deadline(state.acceptance.at, now)
-        if state and state.acceptance and _hers(state, viewer)
+        if state and state.acceptance and _may_undo_acceptance(state, viewer)
         else None
     )
 
 
-def take_back(*, number: str, by: Viewer, now: datetime) -> int:
+def undo_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
     """Undo a matter's acceptance and return how many speakers, already notified of it, get a correction."""
     with matter_transaction(number, "answer", by=by, now=now) as transition:
         matter, state = transition.matter, transition.state
         at = way_back.require_undo_window(state.acceptance.at if state.acceptance else None, now)
-        require(_hers(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
+        require(_may_undo_acceptance(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
         if state.holder not in by.groups:
             transition.writer.on_behalf_of = f"unit:{state.holder}"
         names = {"title": matter.title, "unit": matter.holder.name}
-        transition.apply_entry(TAKEN_BACK, {"unit": matter.holder.name})
+        transition.apply_entry(ACCEPTANCE_UNDONE, {"unit": matter.holder.name})
         transition.save_and_notify()
         with translation.override("zh-hans"):
             text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % names
@@ -302,7 +315,7 @@ def take_back(*, number: str, by: Viewer, now: datetime) -> int:
         )
 
 
-def hand_over(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def propose_handover(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Ask another unit to take a matter over; until it agrees, the holder stays responsible and the clock runs."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})

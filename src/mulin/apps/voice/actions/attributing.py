@@ -8,10 +8,10 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speakers
-from mulin.apps.voice.actions.taking import refuse_gone, take_voice
+from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Evaluation, Voice
-from mulin.apps.voice.queries.staff import on_units_side
+from mulin.apps.voice.queries.staff import is_viewer_in_responsible_unit
 from mulin.apps.voice.rules.attachment_roles import EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
@@ -28,16 +28,23 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 How = Evaluation.How
-ASKED = (How.PHONE, How.COUNTER, How.CARD, How.MEETING)  # of a person; a slip or a sheet lies in the speaker's hand
-TAKEN_DOWN = (How.PHONE, How.COUNTER, How.PAPER)  # by a worker, for whoever said it
+IN_PERSON_METHODS = (
+    How.PHONE,
+    How.COUNTER,
+    How.CARD,
+    How.MEETING,
+)  # of a person; a slip or a sheet lies in the speaker's hand
+STAFF_RECORDED_METHODS = (How.PHONE, How.COUNTER, How.PAPER)  # by a worker, for whoever said it
 
 
-def still_counts(judged: Evaluation | None, voice: Voice, hows: Collection[str]) -> bool:
+def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Collection[str]) -> bool:
     """Return whether an evaluation came through this voice by one of these methods and can still be removed."""
     return judged is not None and judged.voice_id == voice.pk and judged.how in hows and judged.matter.phase in JUDGING
 
 
-def _judged(held: MatterTransaction | None, voice: Voice, hows: Collection[str]) -> Evaluation | None:
+def _find_removable_evaluation(
+    held: MatterTransaction | None, voice: Voice, hows: Collection[str]
+) -> Evaluation | None:
     """Return the voice's evaluation of the current round while it can still be removed, or None."""
     if held is None or held.state.phase not in JUDGING:
         return None
@@ -45,12 +52,12 @@ def _judged(held: MatterTransaction | None, voice: Voice, hows: Collection[str])
     return rows.select_related("comment").first()
 
 
-def _refuse_owner(by: Viewer, held: MatterTransaction | None) -> None:
-    if held is not None and held.state.phase in JUDGING and on_units_side(by, held.matter, held.state):
+def _forbid_unit_during_evaluation(by: Viewer, held: MatterTransaction | None) -> None:
+    if held is not None and held.state.phase in JUDGING and is_viewer_in_responsible_unit(by, held.matter, held.state):
         raise Refusal(_("正在请大家评这件事：办事的单位不能改是谁说的，也不能去掉评议。"))
 
 
-def _take_out(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
+def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
     """Delete an evaluation that was not the speaker's, with its comment and files; the speaker can be asked again.
 
     Only its recorder or the sub-district office may do so, so that nobody else can remove a negative one.
@@ -67,7 +74,7 @@ def _take_out(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
         erase_sealed_text(comment, now=writer.now)
 
 
-def _go_home(voice: Voice, person: Person) -> None:
+def _move_to_new_speakers_home(voice: Voice, person: Person) -> None:
     """Replace the wrong speaker's home, as a voice's place and problem location, with the right speaker's."""
     if voice.speaker is None or voice.place_id != voice.speaker.place_id:
         return
@@ -78,26 +85,28 @@ def _go_home(voice: Voice, person: Person) -> None:
     voice.place, voice.place_path = home, home.path
 
 
-def put_down_to(*, number: str, person: Person, by: Viewer, now: datetime, slip_astray: bool = False) -> Voice:
+def reassign_voice_speaker(
+    *, number: str, person: Person, by: Viewer, now: datetime, slip_astray: bool = False
+) -> Voice:
     """Attribute a voice to another person than the recorded speaker.
 
     The new speaker's card opens the voice, pending notifications are readdressed, and an evaluation that the
     wrong person was asked for is removed. `slip_astray` invalidates the receipt, which somebody else holds.
     """
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.hold(writer, number)
-        voice = take_voice(number)
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
         gate.require_permission(by, "read", person)
-        refuse_gone(voice)
-        _refuse_owner(by, held)
+        require_active_voice(voice)
+        _forbid_unit_during_evaluation(by, held)
         if voice.confidential:
             raise Refusal(_("来电人要求保密，这条诉求不能记到居民名下。"))
         if voice.speaker_id == person.pk:
             raise Refusal(_("这条诉求记的就是这一位。"))
         was = str(voice.speaker.uuid) if voice.speaker else ""
-        _go_home(voice, person)
-        judged = _judged(held, voice, ASKED)
+        _move_to_new_speakers_home(voice, person)
+        judged = _find_removable_evaluation(held, voice, IN_PERSON_METHODS)
         voice.speaker, voice.speaker_group, voice.speaker_name, voice.confirmed_at = person, None, "", None
         if voice.spoken_by_id == person.pk:
             voice.spoken_by = None
@@ -109,40 +118,40 @@ def put_down_to(*, number: str, person: Person, by: Viewer, now: datetime, slip_
             {"was": was, "now": str(person.uuid), "slip_stopped": slip_astray},
             on_behalf_of="",
         )
-        if voice.words_public and not _may_show(voice, number, now):
+        if voice.words_public and not _may_publish_words(voice, number, now):
             voice.words_public = False
             writer.add_entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
         voice.save()
         if judged is not None:
-            _take_out(judged, voice, writer)
-        speakers.mark_again([voice], writer, unjudged=[number] if judged else ())
+            _delete_evaluation(judged, voice, writer)
+        speakers.refresh_matter_speakers([voice], writer, unjudged=[number] if judged else ())
         notifications.readdress_pending_notifications(
             Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
         )
     return voice
 
 
-def _may_show(voice: Voice, number: str, now: datetime) -> bool:
+def _may_publish_words(voice: Voice, number: str, now: datetime) -> bool:
     """Return whether the speaker's words may stay public; under 14 that needs a guardian's consent."""
     person = voice.speaker
     child = person is not None and people.needs_guardian_consent(person, now=now)
     return not child or (person is not None and people.has_consented(person, Purpose.WORDS, now=now, subject=number))
 
 
-def judged_by_another(*, number: str, by: Viewer, now: datetime) -> Voice:
+def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Remove an evaluation that was recorded as the speaker's but given by somebody else.
 
     The speaker is asked again. Refused if there is no evaluation, the matter is settled, the evaluation came
     with the speaker's receipt, or another worker recorded it.
     """
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.hold(writer, number)
-        voice = take_voice(number)
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
         gate.require_permission(by, "voice.judge", voice)
-        _refuse_owner(by, held)
-        judged = _judged(held, voice, TAKEN_DOWN)
+        _forbid_unit_during_evaluation(by, held)
+        judged = _find_removable_evaluation(held, voice, STAFF_RECORDED_METHODS)
         if judged is None:
             raise Refusal(_("没有能去掉的评议。已经了结的，本人可以说“又出问题了”。"))
-        _take_out(judged, voice, writer)
-        speakers.mark_again([voice], writer, unjudged=[number])
+        _delete_evaluation(judged, voice, writer)
+        speakers.refresh_matter_speakers([voice], writer, unjudged=[number])
     return voice

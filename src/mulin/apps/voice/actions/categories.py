@@ -25,15 +25,17 @@ CODE = re.compile(r"[a-z][a-z0-9-]{1,39}")
 EDIT, GO_BACK = "rules.set", "system.run"
 
 
-def decide(matter: Matter, category: str, *, by: Viewer, now: datetime, suggested: str = "") -> Decision:
+def record_category_decision(
+    matter: Matter, category: str, *, by: Viewer, now: datetime, suggested: str = ""
+) -> Decision:
     """Record the category that a worker chose for a matter, in the caller's transaction."""
     kind = Decision.Kind.ACCEPTED if category == suggested else Decision.Kind.CHOSEN
     return Decision.objects.create(matter=matter, kind=kind, category=category, was=suggested, by=by.ref, at=now)
 
 
-def recategorise(*, number: str, category: str, reason: str, by: Viewer, now: datetime) -> Matter:
+def recategorise_matter(*, number: str, category: str, reason: str, by: Viewer, now: datetime) -> Matter:
     """Change a matter's category; the register keeps the earlier one and the suggestions learn from the change."""
-    if category not in categories.names():
+    if category not in categories.get_current_category_names():
         raise Refusal(_("请选一个类别。"))
     if not reason.strip():
         raise Refusal(_("请写明为什么改类别。"))
@@ -68,7 +70,7 @@ def set_category(
     today = to_local_date(now)
     if ends_on is not None and ends_on < today:
         raise Refusal(_("停用的日子不能在今天以前。"))
-    if any(row.name == name and row.code != code for row in categories.on(today)):
+    if any(row.name == name and row.code != code for row in categories.list_categories_on(today)):
         raise Refusal(_("已经有一个叫“%(name)s”的类别。") % {"name": name})
     with transaction.atomic():
         row, _new = Category.objects.update_or_create(
@@ -88,7 +90,7 @@ def set_category(
     return row
 
 
-def use(*, version: int, by: Viewer, now: datetime) -> Learnt:  # noqa: ARG001
+def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> Learnt:  # noqa: ARG001
     """Activate a trained classifier version; an older one stays pinned until the newest is activated again."""
     if not by.can_somewhere(GO_BACK):
         raise Http404

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.rules.tickets import leave_out_caller
+from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import Refusal
 
@@ -24,13 +24,17 @@ def conceal_caller(voice: Voice) -> None:
     voice.confidential, voice.for_unit, voice.words_public = True, False, False
 
 
-def refuse_naming(texts: Iterable[str], voices: Iterable[Voice]) -> None:
+def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Voice]) -> None:
     """Refuse public texts that contain the name or phone number of a confidential caller."""
     text = "\n".join(texts)
-    if any(one.confidential and leave_out_caller(text, one.speaker_name, one.speaker_phone) != text for one in voices):
+    if any(
+        one.confidential and redact_caller_details(text, one.speaker_name, one.speaker_phone) != text for one in voices
+    ):
         raise Refusal(_("来电人要求保密。这里写的大家都看得到，请去掉来电人的姓名和电话。"))
 
 
-def refuse_naming_in(matter: int, *texts: str) -> None:
+def forbid_naming_matter_callers(matter: int, *texts: str) -> None:
     """Refuse public texts that contain the name or phone number of one of a matter's confidential callers."""
-    refuse_naming(texts, Voice.objects.filter(links__matter=matter, links__undone_at=None, confidential=True))
+    forbid_naming_confidential_callers(
+        texts, Voice.objects.filter(links__matter=matter, links__undone_at=None, confidential=True)
+    )

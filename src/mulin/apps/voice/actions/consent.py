@@ -6,7 +6,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.taking import for_whom, need_own, take_voice
+from mulin.apps.voice.actions.taking import get_represented_speaker, lock_voice, require_speaker_or_worker
 from mulin.apps.voice.models import Voice
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer
@@ -16,7 +16,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
-def check_child(person: Person | None, now: datetime, number: str = "") -> None:
+def require_guardian_consent(person: Person | None, now: datetime, number: str = "") -> None:
     """Refuse to publish the words of a child under 14 unless a guardian's consent is already on record."""
     if person is None or not people.needs_guardian_consent(person, now=now):
         return
@@ -38,21 +38,21 @@ def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
             writer.add_entry(voice.thread, "consent_withdrawn", {})
 
 
-def consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
+def set_words_public(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
     """Give or withdraw consent to showing a voice's words on the public page."""
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
-        need_own(by, voice)
+        voice = lock_voice(number)
+        require_speaker_or_worker(by, voice)
         if public and voice.confidential:
             raise Refusal(_("来电人要求保密，原话不能公开。"))
         # A recording identifies its speaker.
         if public and voice.only_aloud:
             raise Refusal(_("录音听得出是谁，不能公开。"))
         if public:
-            check_child(voice.speaker, now, number)
+            require_guardian_consent(voice.speaker, now, number)
         if voice.words_public != public:
             voice.words_public = public
             voice.save(update_fields=["words_public"])
             verb = "consented" if public else "consent_withdrawn"
-            writer.add_entry(voice.thread, verb, {}, on_behalf_of=for_whom(by, voice))
+            writer.add_entry(voice.thread, verb, {}, on_behalf_of=get_represented_speaker(by, voice))
     return voice

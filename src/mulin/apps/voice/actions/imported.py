@@ -15,7 +15,7 @@ from mulin.core.records.writing import write_to_register
 ELSEWHERE = "elsewhere"  # marks the entry that closed such a voice
 
 
-def close_imported(*, voice: Voice, state: str, reply: str, by: Viewer, now: datetime) -> None:
+def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, now: datetime) -> None:
     """Mark a newly imported voice as answered or withdrawn; the speaker already knows and is not notified."""
     if by.ref != SYSTEM.ref:
         gate.require_permission(by, "matter.open", voice)

@@ -11,16 +11,26 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import passing_on, recordings, slips, speakers
-from mulin.apps.voice.actions.consent import check_child, consent
-from mulin.apps.voice.actions.photos import Photo, drop_hers, keep_hers
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.taking import for_whom, need_own, refuse_gone, take_voice
-from mulin.apps.voice.actions.whereabouts import LONGEST, NOWHERE, Where, forget_where
-from mulin.apps.voice.models import Channel, Correction, Kind, Posted, Voice, WeChatLink
-from mulin.apps.voice.queries.petitions import sealed_in
+from mulin.apps.voice.actions.consent import require_guardian_consent, set_words_public
+from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.taking import (
+    get_represented_speaker,
+    lock_voice,
+    require_active_voice,
+    require_speaker_or_worker,
+)
+from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
+from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKind, WeChatLink
+from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
-from mulin.apps.voice.rules.tickets import leave_out_caller
-from mulin.apps.voice.rules.words import ALOUD, fitting, name_report_aloud, tidy
+from mulin.apps.voice.rules.tickets import redact_caller_details
+from mulin.apps.voice.rules.words import (
+    RECORDING_PLACEHOLDER,
+    clean_limited_text,
+    format_recording_placeholder,
+    strip_unstorable_characters,
+)
 from mulin.core import gate
 from mulin.core.events import VoiceHeard, publish_event
 from mulin.core.gate import Viewer
@@ -37,7 +47,7 @@ from mulin.core.records.sound import ValidatedRecording
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
-HEARING = timedelta(hours=24)  # a worker turns to a new voice within a day; local default
+FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker turns to a new voice within a day; local default
 OLDEST = timedelta(days=365 * 60)  # nobody remembers further back; a year typed wrong is caught
 
 
@@ -64,10 +74,10 @@ class Speaker:
         """
         if self.person:
             registered = phone.extract_phone_digits(self.phone) == phone.extract_phone_digits(self.person.phone)
-            return "", "" if registered else tidy(self.phone)[:40]
+            return "", "" if registered else strip_unstorable_characters(self.phone)[:40]
         misplaced = phone.looks_like_phone_number(self.name) and not self.phone
         name, telephone = ("", self.name) if misplaced else (self.name, self.phone)
-        return tidy(name)[:120], tidy(telephone)[:40]
+        return strip_unstorable_characters(name)[:120], strip_unstorable_characters(telephone)[:40]
 
 
 ANONYMOUS = Speaker()
@@ -80,18 +90,18 @@ def _place_code(path: str) -> str:
 
 def clean_words(words: str) -> str:
     """Return a voice's text as it may be stored; refuse an empty one."""
-    text = fitting(words)
+    text = clean_limited_text(words)
     if not text:
         raise Refusal(_("还没有写说了什么。"))
     return text
 
 
-def check(words: str, heard_at: datetime | None, now: datetime) -> tuple[str, datetime]:
+def clean_words_and_time(words: str, heard_at: datetime | None, now: datetime) -> tuple[str, datetime]:
     """Return a voice's text and the time it was heard, both cleaned for storing."""
-    return clean_words(words), clean_moment(heard_at, now)
+    return clean_words(words), clean_heard_time(heard_at, now)
 
 
-def clean_moment(heard_at: datetime | None, now: datetime) -> datetime:
+def clean_heard_time(heard_at: datetime | None, now: datetime) -> datetime:
     """Return the time a voice was heard, by default now; refuse one in the future or over 60 years ago."""
     heard = heard_at or now
     if heard > now + timedelta(minutes=5):
@@ -101,20 +111,20 @@ def clean_moment(heard_at: datetime | None, now: datetime) -> datetime:
     return heard
 
 
-def record(
+def record_voice(
     *,
     by: Viewer,
     now: datetime,
     words: str,
     channel: str,
     place: Place,
-    kind: str = Kind.COMPLAINT,
+    kind: str = VoiceKind.COMPLAINT,
     speaker: Speaker = ANONYMOUS,
     heard_at: datetime | None = None,
     words_public: bool = False,
     with_slip: bool = True,
     stack: uuid.UUID | None = None,
-    where: Where | str = NOWHERE,
+    where: ProblemLocation | str = NOWHERE,
     photos: Sequence[Photo] = (),
     recording: bytes | ValidatedRecording | None = None,
     name_file: Callable[[str], str] | None = None,
@@ -125,7 +135,7 @@ def record(
     category: str = "",
     source_key: str = "",
     key: str = "",
-) -> Slip:
+) -> Receipt:
     """Record a new voice under a new register number and, with `with_slip`, issue its receipt secret.
 
     The clock starts now; when it was heard is kept beside it. A hotline's earlier deadline ends it sooner.
@@ -140,18 +150,22 @@ def record(
         The recording cannot be kept.
     """
     aloud = recordings.check_recording(recording)
-    text, heard = (fitting(words), clean_moment(heard_at, now)) if aloud or name_file else check(words, heard_at, now)
+    text, heard = (
+        (clean_limited_text(words), clean_heard_time(heard_at, now))
+        if aloud or name_file
+        else clean_words_and_time(words, heard_at, now)
+    )
     words_public = words_public and bool(text)
-    spot = (Where(where) if isinstance(where, str) else where).columns()
-    due = min(now + HEARING, ticket_due_at or now + HEARING)
+    spot = (ProblemLocation(where) if isinstance(where, str) else where).columns()
+    due = min(now + FIRST_RESPONSE_TIME, ticket_due_at or now + FIRST_RESPONSE_TIME)
     if confidential:
         hers = speaker.person
         speaker = Speaker(name=hers.name, phone=speaker.phone or hers.phone) if hers else replace(speaker, home="")
-        text = leave_out_caller(text, *speaker.called())
+        text = redact_caller_details(text, *speaker.called())
         place, words_public, spot["for_unit"] = find_community_of_path(place.path) or place, False, False
     name, telephone = speaker.called()
     if words_public:
-        check_child(speaker.person, now)
+        require_guardian_consent(speaker.person, now)
     person_ref = str(speaker.person.uuid) if speaker.person else ""
     helped = bool(by.grants) and by.person != person_ref
     with write_to_register(by=by, now=now, on_behalf_of=person_ref if helped else "") as writer:
@@ -159,7 +173,7 @@ def record(
         if earlier is not None:
             voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
-            return Slip(voice, slips.make_secret(earlier, key) if with_slip else "")
+            return Receipt(voice, slips.derive_receipt_secret(earlier, key) if with_slip else "")
         thread = writer.open_thread(
             kind="voice",
             place_code=_place_code(place.path),
@@ -168,7 +182,7 @@ def record(
             year=to_local_date(now).year,
             due=due,
         )
-        sealed, words_ref = store_sealed_text(text or (name_file or name_report_aloud)(thread.number))
+        sealed, words_ref = store_sealed_text(text or (name_file or format_recording_placeholder)(thread.number))
         voice = Voice.objects.create(
             thread=thread,
             words=sealed,
@@ -176,7 +190,7 @@ def record(
             channel=channel,
             place=place,
             place_path=place.path,
-            address=fitting(speaker.home, LONGEST),
+            address=clean_limited_text(speaker.home, MAX_LOCATION_LENGTH),
             **spot,
             speaker=speaker.person,
             speaker_group=speaker.group,
@@ -208,20 +222,20 @@ def record(
                 "unit": str(speaker.group.uuid) if speaker.group else "",
                 "words_public": words_public,
                 **({"spoken_by": str(speaker.through.uuid)} if speaker.through else {}),
-                **keep_hers(thread, photos, role="said", now=now),
-                **recordings.name_recording(aloud),
+                **store_resident_photos(thread, photos, role="said", now=now),
+                **recordings.build_recording_payload(aloud),
             },
         )
-        found_by = search.said(sealed.text, spot["where"])
-        search_index.index_search_text(search.VOICE, voice.pk, found_by, marks=search.marks_of(place.path))
-        slip = slips.issue(writer, voice, key=key) if with_slip else Slip(voice, "")
+        found_by = search.join_search_text(sealed.text, spot["where"])
+        search_index.index_search_text(search.VOICE, voice.pk, found_by, marks=search.build_community_tags(place.path))
+        slip = slips.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
         publish_event(VoiceHeard(thread.number, place.path, channel, now))
-        recordings.keep_recording(thread, aloud, role=REPORT_RECORDING, now=now)
+        recordings.store_recording(thread, aloud, role=REPORT_RECORDING, now=now)
     return slip
 
 
-def correct(
+def add_voice_supplement(
     *,
     number: str,
     words: str,
@@ -244,42 +258,47 @@ def correct(
         The recording cannot be kept.
     """
     aloud = recordings.check_recording(recording)
-    text = (fitting(words) or ALOUD) if aloud else clean_words(words)
+    text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if aloud else clean_words(words)
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return None
-        voice = take_voice(number)
-        need_own(by, voice)
-        refuse_gone(voice)
+        voice = lock_voice(number)
+        require_speaker_or_worker(by, voice)
+        require_active_voice(voice)
         sealed, words_ref = store_sealed_text(text)
-        fact: dict[str, object] = {"words": words_ref, **keep_hers(voice.thread, photos, role="added", now=now)}
-        fact |= recordings.name_recording(aloud)
-        writer.add_entry(voice.thread, "corrected", fact, on_behalf_of=for_whom(by, voice))
+        fact: dict[str, object] = {
+            "words": words_ref,
+            **store_resident_photos(voice.thread, photos, role="added", now=now),
+        }
+        fact |= recordings.build_recording_payload(aloud)
+        writer.add_entry(voice.thread, "corrected", fact, on_behalf_of=get_represented_speaker(by, voice))
         idempotency.store_form_token_result(key, number)
         added = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
-        recordings.keep_recording(voice.thread, aloud, role=ADDITION_RECORDING, now=now)
+        recordings.store_recording(voice.thread, aloud, role=ADDITION_RECORDING, now=now)
         return added
 
 
-def confirm(*, number: str, by: Viewer, now: datetime) -> Voice:
+def confirm_recorded_words(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Confirm that the words somebody else recorded are the speaker's; confirming again changes nothing."""
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
-        need_own(by, voice)
+        voice = lock_voice(number)
+        require_speaker_or_worker(by, voice)
         if not voice.by_another_hand:
             raise Refusal(_("这是本人自己写的，不用确认。"))
-        refuse_gone(voice)
+        require_active_voice(voice)
         if by.ref and by.ref == voice.recorded_by and not gate.has_permission(by, "own", voice):
             raise Refusal(_("当初记录的人不能替人确认，请换一位同事。"))
         if voice.confirmed_at is None:
             voice.confirmed_at = now
             voice.save(update_fields=["confirmed_at"])
-            writer.add_entry(voice.thread, "confirmed", {}, on_behalf_of=for_whom(by, voice))
+            writer.add_entry(voice.thread, "confirmed", {}, on_behalf_of=get_represented_speaker(by, voice))
     return voice
 
 
-def end(writer: RegisterWriter, voice: Voice, state: str, verb: str, payload: dict[str, object]) -> Voice:
+def close_waiting_voice(
+    writer: RegisterWriter, voice: Voice, state: str, verb: str, payload: dict[str, object]
+) -> Voice:
     """Move an already locked waiting voice to its final state and write the entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
@@ -287,58 +306,58 @@ def end(writer: RegisterWriter, voice: Voice, state: str, verb: str, payload: di
     voice.save(update_fields=["state", "due_at"])
     line = writer.add_entry(voice.thread, verb, payload)
     writer.update_thread(voice.thread, state=state, due=None)
-    passing_on.of_voice(voice, line, writer)
+    passing_on.notify_voice_speaker(voice, line, writer)
     return voice
 
 
-def answer(*, number: str, text: str, by: Viewer, now: datetime) -> Voice:
+def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime) -> Voice:
     """Answer a voice on the spot, without a matter; the speaker reads the answer with the receipt."""
     if not text.strip():
         raise Refusal(_("请写下怎么答复的，反映人凭回执能看到。"))
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
+        voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
         sealed, text_ref = store_sealed_text(text.strip())
         del sealed
-        return end(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref})
+        return close_waiting_voice(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref})
 
 
-def refer(*, number: str, where: str, by: Viewer, now: datetime) -> Voice:
+def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime) -> Voice:
     """Refer a voice to a body outside the sub-district (a court, another city) and record where."""
     if not where.strip():
         raise Refusal(_("请写明转到哪里、找谁、电话多少。"))
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
+        voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        return end(writer, voice, Voice.State.REFERRED, "referred", {"where": where.strip()})
+        return close_waiting_voice(writer, voice, Voice.State.REFERRED, "referred", {"where": where.strip()})
 
 
-def withdraw(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
+def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
     """Withdraw one's own voice; a matter with other voices continues. `forget` also erases the words."""
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.hold(writer, number)
-        voice = take_voice(number)
-        need_own(by, voice)
-        refuse_gone(voice)
-        speakers.refuse_party(by, voice, held)
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
+        require_speaker_or_worker(by, voice)
+        require_active_voice(voice)
+        speakers.forbid_interested_withdrawal(by, voice, held)
         voice.state, voice.due_at = Voice.State.WITHDRAWN, None
         voice.save(update_fields=["state", "due_at"])
-        writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=for_whom(by, voice))
+        writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))
         if voice.thread.kind == "voice":
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
         if forget:
             voice.speaker_name = voice.speaker_phone = voice.ticket = ""
             voice.save(update_fields=["speaker_name", "speaker_phone", "ticket"])
-            forget_where(voice)
+            erase_voice_location(voice)
             sealed = [voice.words, *(row.words for row in voice.corrections.select_related("words"))]
-            sealed += sealed_in(writer.list_thread_entries(voice.thread))
+            sealed += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
             writer.add_entry(voice.thread, "redacted", {"sealed": [str(row.uuid) for row in sealed]})
             for row in sealed:
                 erase_sealed_text(row, now=now)
             WeChatLink.erase_for_voice(voice)
             Posted.erase_for_voice(voice)
-            drop_hers(voice, by=by, now=now)
-        speakers.mark_again([voice], writer)
+            delete_resident_attachments(voice, by=by, now=now)
+        speakers.refresh_matter_speakers([voice], writer)
     return voice
 
 
@@ -346,14 +365,14 @@ __all__ = [
     "ANONYMOUS",
     "Channel",
     "Speaker",
-    "answer",
-    "confirm",
-    "consent",
-    "correct",
-    "end",
-    "for_whom",
-    "record",
-    "refer",
-    "take_voice",
-    "withdraw",
+    "add_voice_supplement",
+    "answer_voice_directly",
+    "close_waiting_voice",
+    "confirm_recorded_words",
+    "get_represented_speaker",
+    "lock_voice",
+    "record_voice",
+    "refer_voice_elsewhere",
+    "set_words_public",
+    "withdraw_voice",
 ]

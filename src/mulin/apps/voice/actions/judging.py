@@ -12,18 +12,18 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import marking, recordings
-from mulin.apps.voice.actions.clocks import deadline, version_of
-from mulin.apps.voice.actions.photos import Photo, keep_hers
-from mulin.apps.voice.actions.taking import for_whom, refuse_gone, take_voice
+from mulin.apps.voice.actions.clocks import compute_response_deadline, get_matter_response_class
+from mulin.apps.voice.actions.photos import Photo, store_resident_photos
+from mulin.apps.voice.actions.taking import get_represented_speaker, lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.staff import answers_for_it, on_units_side
-from mulin.apps.voice.queries.voices import known_better
+from mulin.apps.voice.queries.staff import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
+from mulin.apps.voice.queries.voices import has_verified_twin_voice
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
-from mulin.apps.voice.rules.rounds import PAPER_DAYS, SAY_AGAIN_DAYS, Verdict, verdict
-from mulin.apps.voice.rules.words import ALOUD, fitting
+from mulin.apps.voice.rules.rounds import PAPER_DAYS, RECURRENCE_DAYS, Verdict, compute_verdict
+from mulin.apps.voice.rules.words import RECORDING_PLACEHOLDER, clean_limited_text
 from mulin.core import gate, language
 from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
@@ -39,25 +39,25 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 
-def refuse_writer(ref: str, transition: MatterTransaction) -> None:
+def forbid_answer_recorder(ref: str, transition: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
     if ref in transition.state.writers:
         raise Refusal(_("这个事项的签收、承诺或办结是您替单位记的，回访请换一位同事来登记。"))
 
 
-def _may_judge(by: Viewer, voice: Voice, transition: MatterTransaction, how: str) -> None:
+def _require_may_evaluate(by: Viewer, voice: Voice, transition: MatterTransaction, how: str) -> None:
     if by.groups & transition.state.owners:
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
-    if answers_for_it(voice, transition.matter, transition.state):
+    if is_speaker_in_responsible_unit(voice, transition.matter, transition.state):
         raise Refusal(_("反映人在办这件事的单位做事，不参加评议。"))
-    refuse_writer(by.ref, transition)
-    if on_units_side(by, transition.matter, transition.state):
+    forbid_answer_recorder(by.ref, transition)
+    if is_viewer_in_responsible_unit(by, transition.matter, transition.state):
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
     own = gate.has_permission(by, "own", voice)
     if how in {Evaluation.How.SLIP, Evaluation.How.CARD}:
         if not own:
             raise Http404
-        if how == Evaluation.How.SLIP and known_better(voice, transition.matter):
+        if how == Evaluation.How.SLIP and has_verified_twin_voice(voice, transition.matter):
             raise Refusal(_("这位反映人还用邻里卡或在窗口说过这件事。请用邻里卡登录，或者凭那一张回执来评。"))
     elif not gate.has_permission(by, "voice.judge", voice):
         raise Http404
@@ -77,7 +77,7 @@ def _check_late_paper(transition: MatterTransaction, filled_on: date | None) -> 
     ends = datetime.fromisoformat(windows[-1]["window_ends"]) if windows else None
     if ends is None or writer.now < ends:
         return {}
-    last = clock.last_day(ends)
+    last = clock.to_deadline_day(ends)
     said = {"day": language.format_short_date(last), "n": PAPER_DAYS}
     in_time = (filled_on or last) <= last and (to_local_date(writer.now) - last).days <= PAPER_DAYS
     require(
@@ -86,7 +86,7 @@ def _check_late_paper(transition: MatterTransaction, filled_on: date | None) -> 
     return {"filled_on": (filled_on or last).isoformat()}
 
 
-def judge(
+def record_evaluation(
     *,
     voice: str,
     heard: bool,
@@ -111,20 +111,20 @@ def judge(
     if not 1 <= satisfied <= 5:
         raise Refusal(_("满意程度请选 1 到 5。"))
     aloud = recordings.check_recording(recording)
-    added = fitting(comment) or (ALOUD if aloud else "")
+    added = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if aloud else "")
     with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
-        row, number = take_voice(voice), transition.thread.number
+        row, number = lock_voice(voice), transition.thread.number
         if transition.is_replay:
             # Not `_may_judge`: the first submission may have changed what that looks at.
             if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.judge", row)):
                 raise Http404
             return transition.matter
-        refuse_gone(row)
-        _may_judge(by, row, transition, how)
+        require_active_voice(row)
+        _require_may_evaluate(by, row, transition, how)
         late = _check_late_paper(transition, filled_on) if how == Evaluation.How.PAPER else {}
         sealed, comment_ref = store_sealed_text(added) if added else (None, None)
         seen = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}  # somebody has spoken with her
-        marking.mark(transition, judge=[voice] if seen else ())
+        marking.update_speaker_marks(transition, judge=[voice] if seen else ())
         helped = seen and row.speaker is not None
         transition.apply_entry(
             "judged",
@@ -136,8 +136,8 @@ def judge(
                 "how": how,
                 "comment": comment_ref,
                 **late,
-                **keep_hers(row.thread, photos, role="judged", now=now),
-                **recordings.name_recording(aloud),
+                **store_resident_photos(row.thread, photos, role="judged", now=now),
+                **recordings.build_recording_payload(aloud),
             },
             on_behalf_of=str(row.speaker.uuid) if helped and row.speaker else "",
         )
@@ -155,15 +155,15 @@ def judge(
             at=now,
         )
         withdraw_news(number=voice, about=number, now=now)  # the last of it asks her to judge
-        count_again(transition)
+        recompute_matter_outcome(transition)
         transition.store_result(number)
         matter = transition.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
-        recordings.keep_recording(row.thread, aloud, role=EVALUATION_RECORDING, now=now)
+        recordings.store_recording(row.thread, aloud, role=EVALUATION_RECORDING, now=now)
         return matter
 
 
-def _matter_of(voice: str) -> str:
+def _get_linked_matter_number(voice: str) -> str:
     linked = Matter.objects.filter(links__voice__thread__number=voice, links__undone_at__isnull=True)
     found = linked.order_by("pk").values_list("thread__number", flat=True).first()
     if found is None:
@@ -175,19 +175,21 @@ def _voice_matter_transaction(
     voice: str, *, by: Viewer, now: datetime, key: str
 ) -> AbstractContextManager[MatterTransaction]:
     """Lock the matter that a voice belongs to; the caller checks the permission, which is on the voice."""
-    return action_transaction(lambda writer: lock_matter(writer, _matter_of(voice)), None, by=by, now=now, key=key)
+    return action_transaction(
+        lambda writer: lock_matter(writer, _get_linked_matter_number(voice)), None, by=by, now=now, key=key
+    )
 
 
-def _conclude(transition: MatterTransaction, *, window_over: bool) -> None:
+def _close_or_reopen(transition: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
     state, now = transition.state, transition.writer.now
     judged = {voice: judgement.solved for voice, judgement in state.counted.items()}
-    said = verdict(state.speakers, judged, window_over=window_over)
+    said = compute_verdict(state.speakers, judged, window_over=window_over)
     if said is None:
         return
     number = transition.matter.thread.number
     if said is Verdict.NOT_SOLVED:
-        _reopen(transition)
+        _reopen_one_level_up(transition)
         return
     explained = state.phase is Phase.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
@@ -196,18 +198,18 @@ def _conclude(transition: MatterTransaction, *, window_over: bool) -> None:
     publish_event(MatterClosed(number, str(outcome), now))
 
 
-def count_again(transition: MatterTransaction) -> None:
+def recompute_matter_outcome(transition: MatterTransaction) -> None:
     """Recompute a matter's outcome after an evaluation arrives or voices that had evaluated leave."""
     state = transition.state
     if state.phase in JUDGING:
-        _conclude(transition, window_over=False)
+        _close_or_reopen(transition, window_over=False)
         return
     if state.phase is not Phase.CLOSED:
         return
     judged = {voice: judgement.solved for voice, judgement in state.counted.items()}
-    said = verdict(state.speakers, judged, window_over=True)
+    said = compute_verdict(state.speakers, judged, window_over=True)
     if said is Verdict.NOT_SOLVED:
-        _reopen(transition)
+        _reopen_one_level_up(transition)
         return
     explained = state.outcome is Outcome.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
@@ -215,13 +217,13 @@ def count_again(transition: MatterTransaction) -> None:
     transition.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
 
-def _reopen(transition: MatterTransaction) -> None:
+def _reopen_one_level_up(transition: MatterTransaction) -> None:
     """Reopen a matter one escalation level higher; at the top level, request a meeting."""
     now, matter = transition.writer.now, transition.matter
     number = matter.thread.number
     level = min(max(transition.state.level, matter.holder.level) + 1, MEETING_LEVEL)
     holder = get_community_committee(matter.place_path) if level == 1 else get_subdistrict_office()
-    due = deadline(version_of(transition), now)
+    due = compute_response_deadline(get_matter_response_class(transition), now)
     judged = transition.state.counted
     transition.apply_entry(
         "reopened",
@@ -243,7 +245,7 @@ def _reopen(transition: MatterTransaction) -> None:
         publish_event(MeetingWanted(number, matter.title, matter.place_path, now))
 
 
-def say_again(
+def reopen_closed_matter(
     *,
     voice: str,
     text: str,
@@ -259,37 +261,42 @@ def say_again(
     `for_unit` means the speaker was told beforehand that the unit reads the text.
     """
     aloud = recordings.check_recording(recording)
-    said = fitting(text) or (ALOUD if aloud else "")
+    said = clean_limited_text(text) or (RECORDING_PLACEHOLDER if aloud else "")
     if not said:
         raise Refusal(_("请说一句现在是什么样。"))
     with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
-        row, number = take_voice(voice), transition.thread.number
+        row, number = lock_voice(voice), transition.thread.number
         if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.record", row)):
             raise Http404
         if transition.is_replay:
             return transition.matter
-        refuse_gone(row)
+        require_active_voice(row)
         if voice in transition.state.following:
             raise Refusal(_("这条民声只跟着看，不能重新打开这件事。请当作新的事再说一次。"))
         closed = transition.state.closed_at
         if transition.state.phase is not Phase.CLOSED or closed is None:
             raise Refusal(_("这件事还在办，或者正在请大家评。"))
-        if now - closed > timedelta(days=SAY_AGAIN_DAYS):
-            raise Refusal(_("这件事了结已经超过 %(days)s 天，请当作新的事再说一次。") % {"days": SAY_AGAIN_DAYS})
+        if now - closed > timedelta(days=RECURRENCE_DAYS):
+            raise Refusal(_("这件事了结已经超过 %(days)s 天，请当作新的事再说一次。") % {"days": RECURRENCE_DAYS})
         sealed, text_ref = store_sealed_text(said)
-        sent = {**keep_hers(row.thread, photos, role="added", now=now), **recordings.name_recording(aloud)}
+        sent = {
+            **store_resident_photos(row.thread, photos, role="added", now=now),
+            **recordings.build_recording_payload(aloud),
+        }
         facts = {"voice": voice, "text": text_ref, **sent}
         Correction.objects.create(voice=row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
         search_index.refresh_search_index(search.VOICE, [row.pk])
-        transition.writer.add_entry(transition.matter.thread, "said_again", facts, on_behalf_of=for_whom(by, row))
-        _reopen(transition)
+        transition.writer.add_entry(
+            transition.matter.thread, "said_again", facts, on_behalf_of=get_represented_speaker(by, row)
+        )
+        _reopen_one_level_up(transition)
         transition.store_result(number)
         matter = transition.save_and_notify()
-        recordings.keep_recording(row.thread, aloud, role=ADDITION_RECORDING, now=now)
+        recordings.store_recording(row.thread, aloud, role=ADDITION_RECORDING, now=now)
         return matter
 
 
-def close_windows(*, now: datetime) -> int:
+def close_evaluation_windows(*, now: datetime) -> int:
     """Conclude each matter whose evaluation window is over; return how many. Runs every minute; safe to repeat."""
     closed = 0
     over = Matter.objects.filter(phase__in=[Phase.DONE, Phase.EXPLAINED], window_ends__lte=now)
@@ -299,13 +306,13 @@ def close_windows(*, now: datetime) -> int:
             ended = transition.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
             if transition.state.phase in {Phase.DONE, Phase.EXPLAINED} and ended is not None and ended <= now:
-                _conclude(transition, window_over=True)
+                _close_or_reopen(transition, window_over=True)
                 transition.save_and_notify()
                 closed += 1
     return closed
 
 
-def note_try(
+def record_call_attempt(
     *, voice: Voice, declined: bool, again_at: datetime | None, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record a follow-up call that produced no evaluation.

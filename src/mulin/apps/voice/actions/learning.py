@@ -24,12 +24,12 @@ from mulin.core.records.days import to_local_date
 from mulin.engines.text import Example, Model, Quality, train
 
 NAME = "voice.learn"
-FEWEST = 20  # decisions before anything but the words of the categories is used
-KEPT = 5  # versions whose bytes are kept
+MIN_TRAINING_EXAMPLES = 20  # decisions before anything but the words of the categories is used
+VERSIONS_KEPT = 5  # versions whose bytes are kept
 KIND = "detail"  # suggestions are made from what was said, before a title is written
 
 
-def examples(codes: set[str]) -> Iterator[Example]:
+def iter_training_examples(codes: set[str]) -> Iterator[Example]:
     """Yield each decided matter's current category, public title and the words of its first voice."""
     decided = Decision.objects.order_by("matter", "-pk")
     seen = set()
@@ -42,7 +42,7 @@ def examples(codes: set[str]) -> Iterator[Example]:
         seen.add(matter)
 
 
-def outlived() -> QuerySet[Learnt]:
+def list_versions_with_erased_words() -> QuerySet[Learnt]:
     """Return the classifier versions trained on words that were shredded afterwards."""
     shredded = Voice.objects.filter(
         thread__matter__decisions__pk__lte=OuterRef("last_decision"),
@@ -51,35 +51,37 @@ def outlived() -> QuerySet[Learnt]:
     return Learnt.objects.filter(Exists(shredded), forgotten_at=None)
 
 
-def learn(work: JobRun) -> None:
+def train_category_classifier(work: JobRun) -> None:
     """Retrain the classifier after new decisions or erasures, and activate it unless an older version is pinned."""
     now = work.now()
-    erased = list(outlived().values_list("version", flat=True))
+    erased = list(list_versions_with_erased_words().values_list("version", flat=True))
     newest = Learnt.objects.order_by("-version").defer("data").first()
     last = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
     work.report_counters(examples=newest.examples if newest else 0, erased=len(erased))
     if not erased and newest is not None and newest.last_decision == last:
         return
-    taxonomy = categories.words_of(categories.on(to_local_date(now)))
+    taxonomy = categories.build_category_keywords(categories.list_categories_on(to_local_date(now)))
     with work.held():
-        lesson = list(examples(set(taxonomy)))
-        model = train(lesson, taxonomy) if len(lesson) >= FEWEST else None
+        lesson = list(iter_training_examples(set(taxonomy)))
+        model = train(lesson, taxonomy) if len(lesson) >= MIN_TRAINING_EXAMPLES else None
     with work.step():
         held = Learnt.objects.filter(in_use=True).exclude(held_by="").exclude(version__in=erased).exists()
-        _forget(Learnt.objects.filter(version__in=erased), now)
+        _erase_classifier_versions(Learnt.objects.filter(version__in=erased), now)
         if model is not None:
-            _keep(model, number=(newest.version if newest else 0) + 1, last=last, now=now, use=not held)
-        stale = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")[KEPT:]
-        _forget(Learnt.objects.filter(pk__in=[row.pk for row in stale.defer("data")]), now)
+            _save_classifier_version(
+                model, number=(newest.version if newest else 0) + 1, last=last, now=now, use=not held
+            )
+        stale = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")[VERSIONS_KEPT:]
+        _erase_classifier_versions(Learnt.objects.filter(pk__in=[row.pk for row in stale.defer("data")]), now)
         work.report_counters(examples=len(lesson))
     shared_cache.drop_cached_value(categories.IN_USE)
 
 
-def _forget(rows: QuerySet[Learnt], now: datetime) -> None:
+def _erase_classifier_versions(rows: QuerySet[Learnt], now: datetime) -> None:
     rows.update(data=b"", forgotten_at=now, in_use=False, held_by="")
 
 
-def _keep(model: Model, *, number: int, last: int, now: datetime, use: bool) -> Learnt:
+def _save_classifier_version(model: Model, *, number: int, last: int, now: datetime, use: bool) -> Learnt:
     data = model.to_bytes()
     if use:
         Learnt.objects.filter(in_use=True).update(in_use=False)
@@ -91,15 +93,15 @@ def _keep(model: Model, *, number: int, last: int, now: datetime, use: bool) -> 
         sha256=hashlib.sha256(data).hexdigest(),
         data=data,
         in_use=use,
-        **_figures(model),
+        **_build_quality_fields(model),
     )
 
 
-def _thousandths(share: float) -> int:
+def _to_thousandths(share: float) -> int:
     return round(share * 1000)
 
 
-def _figures(model: Model) -> dict[str, object]:
+def _build_quality_fields(model: Model) -> dict[str, object]:
     quality: Quality | None = model.qualities.get(KIND)
     if quality is None:
         return {}
@@ -111,20 +113,20 @@ def _figures(model: Model) -> dict[str, object]:
     }
     return {
         "measured": quality.examples,
-        "right": _thousandths(quality.accuracy),
-        "right_of_three": _thousandths(quality.top3),
-        "sure": _thousandths(quality.filed),
-        "sure_right": _thousandths(quality.filed_right),
+        "right": _to_thousandths(quality.accuracy),
+        "right_of_three": _to_thousandths(quality.top3),
+        "sure": _to_thousandths(quality.filed),
+        "sure_right": _to_thousandths(quality.filed_right),
         "margin": round(quality.margin * 1000) if quality.filed else None,
         "table": canon.dumps(table),
     }
 
 
-def counts(row: Learnt) -> dict[tuple[str, str], int]:
+def parse_confusion_matrix(row: Learnt) -> dict[tuple[str, str], int]:
     """Return a classifier version's counts by (true category, predicted category)."""
     return {(pair.split()[0], pair.split()[1]): n for pair, n in json.loads(row.table).items()}
 
 
-def register() -> None:
+def register_training_job() -> None:
     tells = {"examples": _("学了几件事"), "erased": _("连同删掉的话一起删掉的版本")}
-    jobs.register(NAME, learn, title=_("学社工定的类别"), tells=tells)
+    jobs.register(NAME, train_category_classifier, title=_("学社工定的类别"), tells=tells)

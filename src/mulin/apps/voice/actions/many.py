@@ -14,7 +14,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
-def for_each(
+def run_bulk_action(
     *, numbers: Iterable[str], step: Callable[[str], object], by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Call an action for each number in one transaction. A refusal names the number at which it stopped."""

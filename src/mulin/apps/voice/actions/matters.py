@@ -10,19 +10,19 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import promising
-from mulin.apps.voice.actions.categories import decide
-from mulin.apps.voice.actions.confidential import refuse_naming_in
-from mulin.apps.voice.actions.intake import take_voice
-from mulin.apps.voice.actions.joining import others, tie
-from mulin.apps.voice.actions.opening import begin, wording
-from mulin.apps.voice.actions.projection import keep_days
+from mulin.apps.voice.actions.categories import record_category_decision
+from mulin.apps.voice.actions.confidential import forbid_naming_matter_callers
+from mulin.apps.voice.actions.intake import lock_voice
+from mulin.apps.voice.actions.joining import attach_voices_to_matter, lock_accompanying_voices
+from mulin.apps.voice.actions.opening import clean_matter_text, create_matter
+from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
-from mulin.apps.voice.actions.whereabouts import LONGEST
+from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH
 from mulin.apps.voice.models import CallRequest, Matter, Voice
-from mulin.apps.voice.queries.routes import Reason
-from mulin.apps.voice.rules.matter import HANDING, Phase
+from mulin.apps.voice.queries.routes import AssignmentReason
+from mulin.apps.voice.rules.matter import HANDOVER_PHASES, Phase
 from mulin.apps.voice.rules.promising import NEAREST
-from mulin.apps.voice.rules.words import fitting
+from mulin.apps.voice.rules.words import clean_limited_text
 from mulin.core import gate
 from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
@@ -47,7 +47,7 @@ def open_matter(
     where: str = "",
     ask: Group | None = None,
     message: str = "",
-    why: Reason | None = None,
+    why: AssignmentReason | None = None,
     suggested: str = "",
     together: Sequence[str] = (),
     same: bool = False,
@@ -60,9 +60,9 @@ def open_matter(
     public. Other waiting voices may be linked at once: those in `together` and, with `same`, all in the
     community with identical text.
     """
-    text = wording(title=title, description=description, category=category, klass=klass, where=where)
+    text = clean_matter_text(title=title, description=description, category=category, klass=klass, where=where)
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
+        voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
         if idempotency.claim_form_token(key, now=now) is not None:
             return Matter.objects.select_related("thread", "holder").get(thread__number=number)
@@ -70,26 +70,28 @@ def open_matter(
             raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("这条诉求还没有落到社区，请先转给所在的社区或村。"))
-        transition = begin(writer, [voice], text, holder=get_community_committee(voice.place_path))
-        decide(transition.matter, category, suggested=suggested, by=by, now=now)
+        transition = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
+        record_category_decision(transition.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
-            _ask(transition, ask, message, why)
-        tie(writer, transition, others(voice, by=by, together=together, same=same), "")
+            _apply_assignment(transition, ask, message, why)
+        attach_voices_to_matter(
+            writer, transition, lock_accompanying_voices(voice, by=by, together=together, same=same), ""
+        )
         idempotency.store_form_token_result(key, number)
         publish_event(MatterOpened(number, text.title, transition.matter.place_path, now))
     return transition.matter
 
 
-def _ask(transition: MatterTransaction, unit: Group, message: str, why: Reason | None) -> None:
+def _apply_assignment(transition: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
     fact = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": message.strip(), "why": why or ""}
     if message.strip():
-        refuse_naming_in(transition.matter.pk, message)
+        forbid_naming_matter_callers(transition.matter.pk, message)
     transition.apply_entry("asked", fact)
 
 
-def edit(
+def edit_matter_text(
     *, number: str, title: str, description: str, based_on: int, by: Viewer, now: datetime, where: str | None = None
 ) -> Matter:
     """Change a matter's title, description and location; the earlier wording stays in the register.
@@ -106,18 +108,25 @@ def edit(
             raise Changed(_("您打开以后，这件事有了新的变化。您写的还在，请对照新的内容再保存一次。"))
         fact = {"title": " ".join(title.split())[:60], "description": description.strip()}
         if where is not None:
-            transition.matter.where = fact["where"] = fitting(where, LONGEST)
+            transition.matter.where = fact["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
             transition.matter.save(update_fields=["where"])
-        refuse_naming_in(transition.matter.pk, *fact.values())
+        forbid_naming_matter_callers(transition.matter.pk, *fact.values())
         transition.apply_entry("edited", fact)
         transition.matter.description = description.strip()
         edited = transition.save_and_notify()
-        search_index.index_search_texts(search.MATTER, [search.matter_text(edited)])
+        search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(edited)])
         return edited
 
 
-def ask(
-    *, number: str, unit: Group, by: Viewer, now: datetime, message: str = "", why: Reason | None = None, key: str = ""
+def assign_matter_to_unit(
+    *,
+    number: str,
+    unit: Group,
+    by: Viewer,
+    now: datetime,
+    message: str = "",
+    why: AssignmentReason | None = None,
+    key: str = "",
 ) -> Matter:
     """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
     with matter_transaction(number, None, by=by, now=now, key=key) as transition:
@@ -125,14 +134,14 @@ def ask(
         gate.require_permission(by, "matter.steer" if returned else "matter.open", transition.matter)
         if transition.is_replay:
             return transition.matter
-        if transition.state.phase in HANDING:
+        if transition.state.phase in HANDOVER_PHASES:
             raise Refusal(_("已经有单位签收，先接的负责到底；要换一家，请用“转派”，等对方签收。"))
-        _ask(transition, unit, message, why)
+        _apply_assignment(transition, unit, message, why)
         transition.store_result(number)
         return transition.save_and_notify()
 
 
-def agree_date(
+def decide_extension_request(
     *, number: str, by: Viewer, now: datetime, agreed: bool, text: str = "", commitment: UUID | None = None
 ) -> Matter:
     """Approve or refuse the later date that a unit requested for one commitment or its plan.
@@ -143,18 +152,18 @@ def agree_date(
     with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         if by.groups & transition.state.owners:
             raise Refusal(_("申请延期的单位不能自己同意。"))
-        row, fact = promising.asked(transition, commitment), {"text": text.strip(), **NEAREST}
-        if agreed and promising.proposer(transition, row) == by.ref:
+        row, fact = promising.find_extension_request(transition, commitment), {"text": text.strip(), **NEAREST}
+        if agreed and promising.find_extension_requester(transition, row) == by.ref:
             raise Refusal(_("这次延期是您替单位提的，要请另一位同事来审核。"))
         if row is not None:
             day = row.wanted or transition.state.proposal or row.due
             fact |= {"id": row.id, "what": row.what, "was": row.due.isoformat(), "due": day.isoformat()}
         transition.apply_entry("date_agreed" if agreed else "date_refused", fact)
-        keep_days(transition.matter, transition.state)
+        save_commitment_dates(transition.matter, transition.state)
         return transition.save_and_notify()
 
 
-def note_call(*, request: CallRequest, outcome: str, by: Viewer, now: datetime) -> CallRequest:
+def record_call_outcome(*, request: CallRequest, outcome: str, by: Viewer, now: datetime) -> CallRequest:
     """Record the outcome of calling a speaker at a unit's request."""
     if not outcome.strip():
         raise Refusal(_("请写下联系的结果。"))

@@ -8,15 +8,15 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import judging, passing_on
-from mulin.apps.voice.actions.clocks import deadline, version_of
-from mulin.apps.voice.actions.intake import Speaker, record, take_voice
-from mulin.apps.voice.actions.joining import tie
+from mulin.apps.voice.actions.clocks import compute_response_deadline, get_matter_response_class
+from mulin.apps.voice.actions.intake import Speaker, lock_voice, record_voice
+from mulin.apps.voice.actions.joining import attach_voices_to_matter
 from mulin.apps.voice.actions.matters import open_matter
-from mulin.apps.voice.actions.promising import commit
-from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, refuse_doors
-from mulin.apps.voice.models import Channel, Commitment, Evaluation, Kind, Matter, Voice
-from mulin.apps.voice.queries.routes import by_meeting
-from mulin.apps.voice.queries.staff import answers_for_it, person_answers
+from mulin.apps.voice.actions.promising import create_commitment
+from mulin.apps.voice.actions.transition import MatterTransaction, forbid_speaker_addresses, lock_matter
+from mulin.apps.voice.models import Channel, Commitment, Evaluation, Matter, Voice, VoiceKind
+from mulin.apps.voice.queries.routes import build_meeting_reason
+from mulin.apps.voice.queries.staff import is_person_in_responsible_unit, is_speaker_in_responsible_unit
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
 from mulin.core.events import (
@@ -40,29 +40,29 @@ from mulin.core.places.models import Place
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
-SAID_THERE = "会上说到这件事"
+MEETING_LINK_REASON = "会上说到这件事"
 
 
 def on_meeting_decided(event: MeetingDecided) -> None:
     """Record a meeting's decision on a matter; one awaiting a meeting returns to the office with a new deadline."""
-    number = _home(event.number)
+    number = _resolve_merged_number(event.number)
     if not number:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         transition = lock_matter(writer, number)
         fact = {"meeting": event.meeting, "text": event.disposition}
         if transition.state.phase is Phase.MEETING:
-            due = deadline(version_of(transition), event.at)
+            due = compute_response_deadline(get_matter_response_class(transition), event.at)
             transition.apply_entry("met", {**fact, "due": due.isoformat()})
         else:
             transition.apply_entry("discussed", fact)
         transition.save_and_notify()
 
 
-def _home(number: str) -> str:
+def _resolve_merged_number(number: str) -> str:
     """Return the number under which a matter continues after any merges, or "" if there is no such matter."""
     into = Matter.objects.filter(thread__number=number).values_list("merged_into", flat=True).first()
-    return number if into == "" else _home(into) if into else ""
+    return number if into == "" else _resolve_merged_number(into) if into else ""
 
 
 def on_remark_noted(event: RemarkNoted) -> None:
@@ -70,12 +70,12 @@ def on_remark_noted(event: RemarkNoted) -> None:
     keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))  # who keeps a meeting hears it
     with write_to_register(by=keeper, now=event.at) as writer:
         person = Person.objects.filter(uuid=event.person).first() if event.person else None
-        slip = record(
+        slip = record_voice(
             by=keeper,
             now=event.at,
             words=event.words,
             channel=Channel.TALK,
-            kind=event.kind if event.kind in Kind.values else Kind.COMPLAINT,
+            kind=event.kind if event.kind in VoiceKind.values else VoiceKind.COMPLAINT,
             place=Place.objects.get(path=event.place_path),
             speaker=Speaker(person=person, name=event.name),
             heard_at=event.heard_at,
@@ -83,9 +83,9 @@ def on_remark_noted(event: RemarkNoted) -> None:
             source_key=f"meeting:{event.act}",
         )
         number = slip.voice.thread.number
-        about = _home(event.about) if event.about else ""
+        about = _resolve_merged_number(event.about) if event.about else ""
         if about and Matter.objects.filter(thread__number=about, phase__in=LIVE).exists():
-            tie(writer, lock_matter(writer, about), [take_voice(number)], SAID_THERE)
+            attach_voices_to_matter(writer, lock_matter(writer, about), [lock_voice(number)], MEETING_LINK_REASON)
         publish_event(RemarkHeard(event.act, number, str(slip.voice.words.uuid), event.at))
 
 
@@ -94,7 +94,7 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
 
     A matter that is no longer in progress gets no commitment: the duty then stands alone.
     """
-    number = _home(event.matter)
+    number = _resolve_merged_number(event.matter)
     if not number:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at, on_behalf_of=f"unit:{event.unit}") as writer:
@@ -102,16 +102,18 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
         unit = Group.objects.get(uuid=event.unit)
         if transition.state.phase not in ANSWERING:
             return
-        _hand(transition, unit, event)
-        what = _without_door(event, transition.matter)
-        commit(transition, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
+        _assign_to_resolution_unit(transition, unit, event)
+        what = _redact_duty_text(event, transition.matter)
+        create_commitment(transition, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
         transition.save_and_notify()
 
 
-def _without_door(event: ResolutionInForce, matter: Matter) -> str:
+def _redact_duty_text(event: ResolutionInForce, matter: Matter) -> str:
     """Return a duty's text, or a reference to its resolution if the text names a speaker's door."""
     try:
-        refuse_doors({"what": event.what}, Voice.objects.filter(links__matter=matter, links__undone_at=None))
+        forbid_speaker_addresses(
+            {"what": event.what}, Voice.objects.filter(links__matter=matter, links__undone_at=None)
+        )
     except Refusal:
         # A posted duty cannot be reworded, so it is referred to instead of quoted.
         return f"决议 {event.number} 定下的一项"
@@ -120,7 +122,7 @@ def _without_door(event: ResolutionInForce, matter: Matter) -> str:
 
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """Release the undelivered commitments of a revoked resolution and note the revocation on its matters."""
-    for number in sorted(set(map(_home, event.matters)) - {""}):
+    for number in sorted(set(map(_resolve_merged_number, event.matters)) - {""}):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             transition = lock_matter(writer, number)
             transition.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
@@ -131,7 +133,7 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
             transition = lock_matter(writer, row.matter.thread.number)
             state, name = transition.state, str(row.uuid)
             if state.phase is Phase.PROMISED and any(one.id == name for one in state.open_promises):
-                due = deadline(version_of(transition), event.at).isoformat()
+                due = compute_response_deadline(get_matter_response_class(transition), event.at).isoformat()
                 transition.apply_entry(
                     "released", {"id": name, "what": row.what, "resolution": event.number, "due": due}
                 )
@@ -139,22 +141,30 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
                 transition.save_and_notify()
 
 
-def speakers(topics: AgendaTopics) -> Iterator[Recipient]:
+def list_agenda_speakers(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as recipients, the speakers of the matters and voices on a meeting's agenda."""
-    homes = {number: _home(number) for number in topics.numbers}
+    homes = {number: _resolve_merged_number(number) for number in topics.numbers}
     if matters := [home for home in homes.values() if home]:
-        behind = passing_on.STANDING.filter(links__matter__thread__number__in=matters, links__undone_at=None)
-        yield from (Recipient(draft, passing_on.APP, follows_matter=True) for draft in passing_on.drafts(behind))
+        behind = passing_on.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
+        yield from (
+            Recipient(draft, passing_on.APP, follows_matter=True) for draft in passing_on.build_speaker_drafts(behind)
+        )
     if others := [number for number, home in homes.items() if not home]:
-        alone = passing_on.STANDING.filter(thread__number__in=others)
-        yield from (Recipient(draft, passing_on.APP) for draft in passing_on.drafts(alone))
+        alone = passing_on.ACTIVE_VOICES.filter(thread__number__in=others)
+        yield from (Recipient(draft, passing_on.APP) for draft in passing_on.build_speaker_drafts(alone))
 
 
-def _hand(transition: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
+def _assign_to_resolution_unit(transition: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
     """Assign a matter to the unit named in a resolution, unless the matter already has commitments."""
     if transition.state.phase is Phase.PROMISED or transition.state.holder == event.unit:
         return
-    fact = {"to": event.unit, "to_name": unit.name, "level": unit.level, "text": "", "why": by_meeting(event.number)}
+    fact = {
+        "to": event.unit,
+        "to_name": unit.name,
+        "level": unit.level,
+        "text": "",
+        "why": build_meeting_reason(event.number),
+    }
     transition.apply_entry("asked", fact)
 
 
@@ -164,14 +174,14 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     The voice's recorder cannot enter it, nor can the staff of a unit that held the matter or made a
     commitment on it; in those cases somebody else calls the speaker.
     """
-    home = _home(event.number)
+    home = _resolve_merged_number(event.number)
     if not home:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         transition = lock_matter(writer, home)
-        judging.refuse_writer(event.by, transition)
+        judging.forbid_answer_recorder(event.by, transition)
         wrote = any(ref in transition.state.writers for ref in event.logins)
-        if wrote or person_answers(event.person, transition.matter, transition.state):
+        if wrote or is_person_in_responsible_unit(event.person, transition.matter, transition.state):
             raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
     if not event.person:
         return
@@ -189,9 +199,15 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
         over = state.window_ends is None or event.at >= state.window_ends
         said = number in state.judged or state.get_speaker_key(number) in state.counted
-        if state.phase not in JUDGING or said or over or barred or answers_for_it(voice, transition.matter, state):
+        if (
+            state.phase not in JUDGING
+            or said
+            or over
+            or barred
+            or is_speaker_in_responsible_unit(voice, transition.matter, state)
+        ):
             continue
-        judging.judge(
+        judging.record_evaluation(
             voice=number,
             heard=event.heard,
             solved=event.solved,
@@ -202,7 +218,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         )
 
 
-def subscribe() -> None:
+def subscribe_to_meeting_events() -> None:
     """Subscribe to meeting, resolution and election events, and register speakers as a meeting's audience."""
     events.subscribe(MeetingDecided, on_meeting_decided)
     events.subscribe(RemarkNoted, on_remark_noted)
@@ -210,7 +226,7 @@ def subscribe() -> None:
     events.subscribe(CommitmentAppraised, on_commitment_appraised)
     events.subscribe(ResolutionRevoked, on_resolution_revoked)
     events.subscribe(PledgeMade, on_pledge_made)
-    audience.register("voice", speakers)
+    audience.register("voice", list_agenda_speakers)
 
 
 def on_pledge_made(event: PledgeMade) -> None:
@@ -226,12 +242,12 @@ def on_pledge_made(event: PledgeMade) -> None:
         grants=tuple(Grant(verb, group.place_path) for verb in ("voice.record", "voice.read", "matter.open")),
     )
     with write_to_register(by=by, now=event.at) as writer:
-        slip = record(
+        slip = record_voice(
             by=by,
             now=event.at,
             words=event.what,
             channel=Channel.TALK,
-            kind=Kind.IDEA,
+            kind=VoiceKind.IDEA,
             place=group.place,
             with_slip=False,
             source_key=f"pledge:{event.pledge}",
@@ -248,6 +264,6 @@ def on_pledge_made(event: PledgeMade) -> None:
             now=event.at,
         )
         transition = lock_matter(writer, number)
-        commit(transition, name=event.pledge, owner=owner, what=event.what, due=event.due)
+        create_commitment(transition, name=event.pledge, owner=owner, what=event.what, due=event.due)
         transition.save_and_notify()
         publish_event(PledgeTaken(event.pledge, number, event.at))

@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions.imported import is_closed_as_imported
-from mulin.apps.voice.actions.intake import end
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.taking import take_voice
+from mulin.apps.voice.actions.intake import close_waiting_voice
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.taking import lock_voice
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -21,14 +21,14 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
-def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
+def void_mistaken_voice(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Mark a waiting voice as entered by mistake; it keeps its number and nobody is notified.
 
     Refused once the voice is being handled, or its speaker has confirmed or supplemented it. A voice
     imported as closed counts as waiting.
     """
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
+        voice = lock_voice(number)
         if by.ref != SYSTEM.ref:
             gate.require_permission(by, "voice.record", voice)
         if voice.state != Voice.State.WAITING and not is_closed_as_imported(voice):
@@ -44,13 +44,13 @@ def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
     return voice
 
 
-def retype(*, number: str, record: Callable[[], Slip], by: Viewer, now: datetime) -> Slip:
+def replace_mistyped_voice(*, number: str, record: Callable[[], Receipt], by: Viewer, now: datetime) -> Receipt:
     """Record a voice again with the `record` callback and withdraw the mistyped one.
 
     Refused once its receipt is printed, its speaker has confirmed it, or it is being handled.
     """
     with write_to_register(by=by, now=now) as writer:
-        wrong = take_voice(number)
+        wrong = lock_voice(number)
         if wrong.recorded_by != by.ref:
             raise Http404
         slip = record()
@@ -59,6 +59,6 @@ def retype(*, number: str, record: Callable[[], Slip], by: Viewer, now: datetime
             return slip
         if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
             raise Refusal(_("这条已经印了回执，或者有人在办，不能重打。请点开编号，在“更多操作”里代反映人补充。"))
-        end(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
+        close_waiting_voice(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
         writer.update_thread(wrong.thread, continues_in=anew)
     return slip

@@ -14,7 +14,7 @@ from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 
 
-class Own(models.TextChoices):
+class SpeakerAction(models.TextChoices):
     """The actions that a speaker can take on their own voice."""
 
     MORE = "more", gettext_lazy("补充几句")
@@ -26,20 +26,26 @@ class Own(models.TextChoices):
     FORGET = "forget", gettext_lazy("收回并删掉原话")
 
 
-WITH_WORDS = frozenset({Own.MORE, Own.AGAIN})
+WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
 
 
-def act(*, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = "") -> None:
-    """Run one `Own` action on a voice; `for_unit` means the speaker was told that the unit reads the text."""
+def run_speaker_action(
+    *, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = ""
+) -> None:
+    """Run one `SpeakerAction` action on a voice; `for_unit` means the speaker was told that the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
         raise Refusal(_("要补充的话还没有写。"))
     ways: dict[str, Callable[[], object]] = {
-        Own.MORE: lambda: intake.correct(number=number, words=text, for_unit=for_unit, by=by, now=now, key=key),
-        Own.CONFIRM: lambda: intake.confirm(number=number, by=by, now=now),
-        Own.AGAIN: lambda: judging.say_again(voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key),
-        Own.SHOW: lambda: intake.consent(number=number, public=True, by=by, now=now),
-        Own.HIDE: lambda: intake.consent(number=number, public=False, by=by, now=now),
-        Own.WITHDRAW: lambda: intake.withdraw(number=number, by=by, now=now),
-        Own.FORGET: lambda: intake.withdraw(number=number, by=by, now=now, forget=True),
+        SpeakerAction.MORE: lambda: intake.add_voice_supplement(
+            number=number, words=text, for_unit=for_unit, by=by, now=now, key=key
+        ),
+        SpeakerAction.CONFIRM: lambda: intake.confirm_recorded_words(number=number, by=by, now=now),
+        SpeakerAction.AGAIN: lambda: judging.reopen_closed_matter(
+            voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key
+        ),
+        SpeakerAction.SHOW: lambda: intake.set_words_public(number=number, public=True, by=by, now=now),
+        SpeakerAction.HIDE: lambda: intake.set_words_public(number=number, public=False, by=by, now=now),
+        SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now),
+        SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True),
     }
     ways[what]()

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import timeline
-from mulin.apps.voice.queries.staff import registered_as
+from mulin.apps.voice.queries.staff import map_voices_to_people
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct, following, kinds
 from mulin.core.notifications.actions import Addressee, MessageDetails
@@ -26,7 +26,7 @@ APP = "voice"
 ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
 OPENS_ASSESSMENT, ENDS_ASSESSMENT = frozenset({"delivered", "explained"}), frozenset({"settled", "reopened"})
 REQUEST = "，请反映人评一评"
-NOT_TOLD = frozenset(
+SILENT_EVENT_TYPES = frozenset(
     {
         "acceptance_taken_back",  # told only to who heard of the yes
         "judged",
@@ -45,39 +45,41 @@ NOT_TOLD = frozenset(
     }
 )
 
-BARE = frozenset({"opened", "settled", "recounted", "reopened"})  # what stands with these is the title, or a count
-STANDING = (
+EVENT_TYPES_WITHOUT_DETAIL = frozenset(
+    {"opened", "settled", "recounted", "reopened"}
+)  # what stands with these is the title, or a count
+ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
     .only("place_path", "speaker_name", "speaker_phone", "confidential", "thread__number", "speaker__id")
 )
 
 
-def _split_step(line: EntryData) -> tuple[str, str]:
+def _describe_step_parts(line: EntryData) -> tuple[str, str]:
     """Return an entry's headline and detail text; "reports progress" alone tells a resident nothing."""
-    what, text = timeline.tell(line)
-    return what, "" if line.verb in BARE else " ".join(text.split())
+    what, text = timeline.describe_voice_entry(line)
+    return what, "" if line.verb in EVENT_TYPES_WITHOUT_DETAIL else " ".join(text.split())
 
 
-def _join(parts: Iterable[str]) -> str:
+def _join_sentences(parts: Iterable[str]) -> str:
     return "".join(part if part[-1] in "。！？…" else f"{part}。" for part in parts if part)
 
 
-def _step(line: EntryData) -> str:
-    return _join(_split_step(line))
+def _describe_step(line: EntryData) -> str:
+    return _join_sentences(_describe_step_parts(line))
 
 
 def _build_details(lines: Sequence[EntryData], title: str, link: str) -> MessageDetails:
     """Build a notification's short form from the entries' headlines, with their detail texts as its note."""
-    steps = [_split_step(line) for line in lines]
-    news, note = (_join(parts).removesuffix("。") for parts in zip(*steps, strict=True))
+    steps = [_describe_step_parts(line) for line in lines]
+    news, note = (_join_sentences(parts).removesuffix("。") for parts in zip(*steps, strict=True))
     return MessageDetails(short=ShortMessage(news.replace(" ", ""), title=title, note=note), link=link)
 
 
-def drafts(voices: Iterable[Voice]) -> list[Addressee]:
+def build_speaker_drafts(voices: Iterable[Voice]) -> list[Addressee]:
     """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice."""
     rows = sorted(voices, key=lambda voice: voice.pk)
-    known = registered_as(rows)
+    known = map_voices_to_people(rows)
     first: dict[object, Addressee] = {}
     for voice in rows:
         person = known[voice.pk][0] if len(known[voice.pk]) == 1 and not voice.confidential else None
@@ -91,9 +93,9 @@ def drafts(voices: Iterable[Voice]) -> list[Addressee]:
     return list(first.values())
 
 
-def _behind(matter: int) -> list[Voice]:
-    """Return a matter's active voices, with the columns that `drafts` reads."""
-    return list(STANDING.filter(links__matter_id=matter, links__undone_at=None))
+def _list_matter_voices(matter: int) -> list[Voice]:
+    """Return a matter's active voices, with the columns that `build_speaker_drafts` reads."""
+    return list(ACTIVE_VOICES.filter(links__matter_id=matter, links__undone_at=None))
 
 
 def _remove_request_to_assess(number: str) -> None:
@@ -106,23 +108,23 @@ def _remove_request_to_assess(number: str) -> None:
     Notification.objects.bulk_update(rows, ["text", "short"])
 
 
-def of_matter(matter: Matter, said: Sequence[EntryData], writer: RegisterWriter) -> None:
+def notify_matter_speakers(matter: Matter, said: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
-    told = [line for line in said if line.verb not in NOT_TOLD]
+    told = [line for line in said if line.verb not in SILENT_EVENT_TYPES]
     if not told:
         return
     verbs = {line.verb for line in told}
     if verbs & ENDS_ASSESSMENT:
         _remove_request_to_assess(matter.thread.number)
-    voices = _behind(matter.pk)
+    voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
     with translation.override("zh-hans"):
-        text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_step, told))}
+        text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_describe_step, told))}
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
         details = _build_details(told, matter.title, link)
-    speakers = drafts(voices)
+    speakers = build_speaker_drafts(voices)
     hers = replace(details, kind=ASSESSMENT.name) if verbs & OPENS_ASSESSMENT else details
     notifications.queue_notifications(
         app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=hers
@@ -134,18 +136,18 @@ def of_matter(matter: Matter, said: Sequence[EntryData], writer: RegisterWriter)
     )
 
 
-def of_voice(voice: Voice, line: EntryData, writer: RegisterWriter) -> None:
+def notify_voice_speaker(voice: Voice, line: EntryData, writer: RegisterWriter) -> None:
     """Notify one speaker of a new entry on the voice itself."""
     with translation.override("zh-hans"):
-        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _step(line)}
+        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_step(line)}
         details = _build_details([line], "", reverse("voice:slip", args=[voice.thread.number]))
     number = voice.thread.number
     notifications.queue_notifications(
-        app=APP, about=number, text=text, drafts=drafts([voice]), now=writer.now, details=details
+        app=APP, about=number, text=text, drafts=build_speaker_drafts([voice]), now=writer.now, details=details
     )
 
 
-def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+def get_speaker_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the name, address and phone number of each voice's speaker, by voice number."""
     rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread", "speaker", "place")
     return {

@@ -15,7 +15,7 @@ from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.passing_on import APP
-from mulin.apps.voice.actions.taking import refuse_gone, take_voice
+from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
@@ -31,7 +31,7 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require
 
 
-def _tell(voice: Voice, text: str, now: datetime) -> None:
+def _notify_petitioner(voice: Voice, text: str, now: datetime) -> None:
     """Notify a petitioner through the office's call list, since the complaint may be about the community."""
     number = voice.thread.number
     draft = notifications.Addressee(
@@ -40,58 +40,60 @@ def _tell(voice: Voice, text: str, now: datetime) -> None:
     notifications.queue_notifications(app=APP, about=number, text=text, drafts=[draft], now=now)
 
 
-def _aside(voice: Voice, refs: Iterable[str], now: datetime) -> str:
-    named, handlers = set(refs), queries.staff(voice, queries.HANDLE, to_local_date(now))
+def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> str:
+    named, handlers = set(refs), queries.list_staff_with_permission(voice, queries.HANDLE, to_local_date(now))
     # At least one member of the office must remain to handle the petition.
     require(not handlers or handlers.keys() - named, _("街道办的人都回避，就没有人能办了。请转给上一级信访部门。"))
     return " ".join(sorted(named))
 
 
-def receive(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
+def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
     """Refer a waiting voice to the office as a petition, whose deadlines count from the day it was heard."""
     with write_to_register(by=by, now=now) as writer:
-        voice = take_voice(number)
+        voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
         require(
             voice.state == Voice.State.WAITING,
             _("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state},
         )
         day = to_local_date(voice.heard_at)
-        state = rules.fold(
+        state = rules.fold_petition_entries(
             [
                 writer.add_entry(
-                    voice.thread, rules.RECEIVED, {"on": day.isoformat(), "limits": list(queries.limits_on(day))}
+                    voice.thread,
+                    rules.RECEIVED,
+                    {"on": day.isoformat(), "limits": list(queries.get_petition_limits_on(day))},
                 )
             ]
         )
         voice.state, voice.due_at = Voice.State.REFERRED, None
         voice.save(update_fields=["state", "due_at"])
         writer.update_thread(voice.thread, state=voice.state, due=None)
-        _tell(voice, "您说的事由街道办来办，会书面告诉您。凭回执能看到期限。", now)
+        _notify_petitioner(voice, "您说的事由街道办来办，会书面告诉您。凭回执能看到期限。", now)
         return Petition.objects.create(
-            voice=voice, stage=state.stage, due_on=state.due_on, aside=_aside(voice, aside, now)
+            voice=voice, stage=state.stage, due_on=state.due_on, aside=_clean_recused_staff(voice, aside, now)
         )
 
 
-def _take(number: str, by: Viewer) -> Petition:
+def _lock_petition(number: str, by: Viewer) -> Petition:
     """Lock a petition through its voice, whose lock covers it, and check the permission to handle it."""
-    voice = take_voice(number)
+    voice = lock_voice(number)
     row = get_object_or_404(Petition, voice=voice)
     row.voice = voice
     gate.require_permission(by, queries.HANDLE, row)
-    refuse_gone(voice)
+    require_active_voice(voice)
     return row
 
 
-def _move(writer: RegisterWriter, row: Petition, verb: str, fact: dict[str, Any]) -> None:
+def _apply_petition_entry(writer: RegisterWriter, row: Petition, verb: str, fact: dict[str, Any]) -> None:
     writer.add_entry(row.voice.thread, verb, fact)
-    state = rules.fold(writer.list_thread_entries(row.voice.thread))
+    state = rules.fold_petition_entries(writer.list_thread_entries(row.voice.thread))
     row.stage, row.due_on = state.stage, state.due_on
     row.save(update_fields=["stage", "due_on"])
     writer.update_thread(row.voice.thread)
 
 
-def issue(
+def issue_petition_letter(
     *,
     number: str,
     verb: str,
@@ -109,7 +111,7 @@ def issue(
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return
-        row = _take(number, by)
+        row = _lock_petition(number, by)
         require(
             verb == rules.ACCEPTED or (text.strip() and authority.strip()),
             _("请写明理由或处理意见，以及有关的机关或负责人。"),
@@ -120,30 +122,32 @@ def issue(
             "days": days,
             "sender": get_subdistrict_office().name,
         }
-        _move(writer, row, verb, fact)
-        _tell(row.voice, "街道办有一份文书要交给您，凭回执也能看。", now)
+        _apply_petition_entry(writer, row, verb, fact)
+        _notify_petitioner(row.voice, "街道办有一份文书要交给您，凭回执也能看。", now)
 
 
-def serve(*, number: str, on: date, way: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_letter_served(*, number: str, on: date, way: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record when and how a petition's latest letter reached the speaker."""
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is None:
-            _move(writer, _take(number, by), rules.SERVED, {"on": on.isoformat(), "way": way})
+            _apply_petition_entry(writer, _lock_petition(number, by), rules.SERVED, {"on": on.isoformat(), "way": way})
 
 
-def stand_aside(*, number: str, aside: Sequence[str], by: Viewer, now: datetime) -> None:
+def recuse_petition_staff(*, number: str, aside: Sequence[str], by: Viewer, now: datetime) -> None:
     """Recuse more staff from a petition.
 
     No entry is written: the register is public, and the recusal may identify the accused.
     """
     with transaction.atomic():
-        row = _take(number, by)
+        row = _lock_petition(number, by)
         require(aside, _("请选谁要回避。"))
-        row.aside = _aside(row.voice, [*row.aside.split(), *aside], now)
+        row.aside = _clean_recused_staff(row.voice, [*row.aside.split(), *aside], now)
         row.save(update_fields=["aside"])
 
 
-def set_limits(*, limits: rules.Limits, starts_on: date, source: str, by: Viewer, now: datetime) -> PetitionRule:
+def set_petition_limits(
+    *, limits: rules.PetitionLimits, starts_on: date, source: str, by: Viewer, now: datetime
+) -> PetitionRule:
     """Set local time limits for petitions from a date on; the row, not an entry, records who set them and when."""
     if not by.can_somewhere(VERB):
         raise Http404

@@ -16,7 +16,7 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.refusals import Refusal
 
-MOST = 3  # that a resident sends at a time
+MAX_PHOTOS = 3  # that a resident sends at a time
 
 
 @dataclass(frozen=True)
@@ -27,12 +27,12 @@ class Photo:
     caption: str = ""
 
 
-def sent(data: Mapping[str, Any]) -> list[Photo]:
+def read_uploaded_photos(data: Mapping[str, Any]) -> list[Photo]:
     """Return the photos in a form's cleaned data."""
     return [Photo(one.read()) for one in data.get("photos", ())]
 
 
-def keep_hers(thread: Thread, photos: Sequence[Photo], *, role: str, now: datetime) -> dict[str, list[str]]:
+def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str, now: datetime) -> dict[str, list[str]]:
     """Attach a resident's photos to a voice's thread and return their hashes for the entry; empty if none.
 
     Raises
@@ -40,9 +40,9 @@ def keep_hers(thread: Thread, photos: Sequence[Photo], *, role: str, now: dateti
     BadFile
         One cannot be kept.
     """
-    if len(photos) > MOST:
-        said = ngettext("一次最多 %(n)s 张照片。", "一次最多 %(n)s 张照片。", MOST)
-        raise Refusal(said % {"n": MOST})
+    if len(photos) > MAX_PHOTOS:
+        said = ngettext("一次最多 %(n)s 张照片。", "一次最多 %(n)s 张照片。", MAX_PHOTOS)
+        raise Refusal(said % {"n": MAX_PHOTOS})
     kept = [
         attachments.create_attachment(thread, photo.data, role=role, audience=Attachment.STAFF, now=now)
         for photo in photos
@@ -50,7 +50,7 @@ def keep_hers(thread: Thread, photos: Sequence[Photo], *, role: str, now: dateti
     return {"photos": [row.sha256 for row in kept]} if kept else {}
 
 
-def drop_hers(voice: Voice, *, by: Viewer, now: datetime) -> None:
+def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Remove every photo and recording that was sent with a voice."""
     for row in (
         voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES])

@@ -10,12 +10,12 @@ from datetime import datetime, timedelta
 
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.whereabouts import LONGEST, Where
-from mulin.apps.voice.models import Channel, Kind, Posted, Voice
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH, ProblemLocation
+from mulin.apps.voice.models import Channel, Posted, Voice, VoiceKind
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.requests import as_service
-from mulin.apps.voice.rules.geo_services import told
+from mulin.apps.voice.queries.requests import get_open311_service
+from mulin.apps.voice.rules.geo_services import describe_service_attributes
 from mulin.core.access.models import ApiKey
 from mulin.core.gate import Viewer
 from mulin.core.places.geometry import Point
@@ -23,11 +23,11 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import coarsen_to_building, get_community_path
 from mulin.core.records.writing import write_to_register
 
-SAME = timedelta(days=1)  # the same post of the same program within a day is the same voice
+DUPLICATE_WINDOW = timedelta(days=1)  # the same post of the same program within a day is the same voice
 
 
 @dataclass(frozen=True)
-class Post:
+class Open311Request:
     """A validated service request received through Open311."""
 
     service_code: str
@@ -47,21 +47,24 @@ class Post:
         """Return the request's text or, if it has none, the service name and the answers to its questions."""
         if self.words.strip():
             return self.words
-        lines = [f"{ask}：{answer}" for ask, answer in told(as_service(self.service_code), self.answers)]
-        return "\n".join([categories.name(self.service_code), *lines])
+        lines = [
+            f"{ask}：{answer}"
+            for ask, answer in describe_service_attributes(get_open311_service(self.service_code), self.answers)
+        ]
+        return "\n".join([categories.get_category_name(self.service_code), *lines])
 
 
-def fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
+def compute_request_fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
     """Return a hash of all submitted fields other than the API key."""
     return hashlib.sha256(json.dumps(sorted((name, list(fields[name])) for name in fields)).encode()).hexdigest()
 
 
-def check(*, sent: Post, now: datetime) -> None:
+def validate_open311_request(*, sent: Open311Request, now: datetime) -> None:
     """Raise the refusal that recording an Open311 request would raise, without writing anything."""
-    intake.check(sent.said, None, now)
+    intake.clean_words_and_time(sent.said, None, now)
 
 
-def post(*, sent: Post, key: ApiKey, now: datetime) -> tuple[Slip, bool]:
+def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:
     """Record an Open311 request as a voice and return its receipt and whether the voice is new.
 
     An identical request from the same client within a day (a retry) gets the first voice and its receipt
@@ -70,17 +73,17 @@ def post(*, sent: Post, key: ApiKey, now: datetime) -> tuple[Slip, bool]:
     by = Viewer(ref=key.ref, name=key.name)
     source = hashlib.sha256(f"{key.uuid} {sent.print}".encode()).hexdigest()
     # Identical posts older than the window are counted into the form token, so a later one is a new voice.
-    before = Voice.objects.filter(source_key=source, recorded_at__lte=now - SAME).count()
+    before = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
     known = sent.place if sent.place.path != get_community_path(sent.place.path) else None
     with write_to_register(by=by, now=now):
-        slip = intake.record(
+        slip = intake.record_voice(
             by=by,
             now=now,
             words=sent.said,
             channel=Channel.OPEN311,
             place=coarsen_to_building(sent.place),
-            where=Where(sent.address[:LONGEST], known, sent.point, for_unit=True),
-            kind=Kind.COMPLAINT,
+            where=ProblemLocation(sent.address[:MAX_LOCATION_LENGTH], known, sent.point, for_unit=True),
+            kind=VoiceKind.COMPLAINT,
             speaker=Speaker(name=sent.name, phone=sent.phone),
             source_key=source,
             key=f"311:{source}:{before}",

@@ -8,15 +8,15 @@ from typing import Any
 
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.clock import last_day
-from mulin.apps.voice.rules.state import Round as Turn
+from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.state import RoundState as Turn
 from mulin.core.groups.models import Group
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import RegisterWriter, group_entries_by_thread
 
 
-def columns(state: rules.Matter) -> dict[str, Any]:
+def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
     """Return a matter's projected column values, except the holder, which is a foreign key."""
     return {
         "title": state.title,
@@ -46,7 +46,7 @@ def columns(state: rules.Matter) -> dict[str, Any]:
     }
 
 
-def round_columns(turn: Turn) -> dict[str, Any]:
+def build_round_columns(turn: Turn) -> dict[str, Any]:
     """Return a round's projected column values, except the unit, which is a foreign key."""
     return {
         "started_at": turn.started_at,
@@ -58,36 +58,38 @@ def round_columns(turn: Turn) -> dict[str, Any]:
         "judged": turn.judged,
         "yes": turn.yes,
         "pleased": turn.pleased,
-        "due_month": month_of(last_day(turn.answer_due)) if turn.answer_due else 0,
-        "end_month": month_of(to_local_date(turn.ended_at)) if turn.ended_at else 0,
+        "due_month": to_month_number(to_deadline_day(turn.answer_due)) if turn.answer_due else 0,
+        "end_month": to_month_number(to_local_date(turn.ended_at)) if turn.ended_at else 0,
     }
 
 
-def month_of(day: date) -> int:
+def to_month_number(day: date) -> int:
     """Return a date's month as a number such as 202611."""
     return day.year * 100 + day.month
 
 
-def project_rounds(matter: Matter, turns: Iterable[Turn]) -> None:
+def save_matter_rounds(matter: Matter, turns: Iterable[Turn]) -> None:
     """Update or create the `Round` rows for these rounds of a matter."""
     for turn in turns:
         holds = str(matter.holder.uuid) == turn.unit
         unit = matter.holder if holds else Group.objects.get(uuid=turn.unit)
-        columns = round_columns(turn) | {"unit": unit, "place_path": matter.place_path}
+        columns = build_round_columns(turn) | {"unit": unit, "place_path": matter.place_path}
         if not Round.objects.filter(matter_id=matter.pk, number=turn.number).update(**columns):
             Round.objects.create(matter=matter, number=turn.number, **columns)
 
 
-def project(writer: RegisterWriter, matter: Matter, state: rules.Matter, known: Collection[Turn] = ()) -> None:
+def save_matter_state(
+    writer: RegisterWriter, matter: Matter, state: rules.MatterState, known: Collection[Turn] = ()
+) -> None:
     """Save a matter's state to its columns, its thread, and its rounds other than the unchanged `known` ones."""
-    fresh = {name: value for name, value in columns(state).items() if getattr(matter, name) != value}
+    fresh = {name: value for name, value in build_matter_columns(state).items() if getattr(matter, name) != value}
     for name, value in fresh.items():
         setattr(matter, name, value)
     if str(matter.holder.uuid) != state.holder:
         matter.holder = fresh["holder"] = Group.objects.get(uuid=state.holder)
     matter.version += 1
     matter.save(update_fields=[*fresh, "description", "version"])
-    project_rounds(matter, (turn for turn in state.rounds if turn not in known))
+    save_matter_rounds(matter, (turn for turn in state.rounds if turn not in known))
     thread: Thread = matter.thread
     writer.update_thread(
         thread,
@@ -102,7 +104,7 @@ def project(writer: RegisterWriter, matter: Matter, state: rules.Matter, known: 
     )
 
 
-def keep_days(matter: Matter, state: rules.Matter) -> None:
+def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
     """Copy the dates of the current round's commitments from the state to their rows."""
     rows = {str(row.uuid): row for row in Commitment.objects.filter(matter=matter, round=state.round)}
     for one in state.promises:
@@ -112,21 +114,23 @@ def keep_days(matter: Matter, state: rules.Matter) -> None:
             row.save(update_fields=["due_on", "first_on", "wanted_on"])
 
 
-def _same(row: Round, turn: Turn) -> bool:
-    said = round_columns(turn)
+def _round_matches_state(row: Round, turn: Turn) -> bool:
+    said = build_round_columns(turn)
     return str(row.unit.uuid) == turn.unit and all(getattr(row, name) == value for name, value in said.items())
 
 
-def differences(matter: Matter, state: rules.Matter) -> Iterator[str]:
+def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
     """Yield a message for each difference between a matter's rows and the state folded from its entries."""
-    for name, value in columns(state).items():
+    for name, value in build_matter_columns(state).items():
         stored = getattr(matter, name)
         if stored != value:
             yield f"{name} 记着 {stored!s}，台账算出 {value!s}"
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
     stored, turns = {row.number: row for row in matter.rounds.all()}, {turn.number: turn for turn in state.rounds}
-    if stored.keys() != turns.keys() or not all(_same(stored[number], turn) for number, turn in turns.items()):
+    if stored.keys() != turns.keys() or not all(
+        _round_matches_state(stored[number], turn) for number, turn in turns.items()
+    ):
         yield "各轮的答复、评议或日子"
     here = (row for row in matter.commitments.all() if row.round == state.round)
     here = (row for row in here if not (row.dropped_at and str(row.uuid) in state.released))
@@ -135,7 +139,7 @@ def differences(matter: Matter, state: rules.Matter) -> Iterator[str]:
         yield "承诺的条数、日子或办完的记录"
 
 
-def provide_rounds(*, using: str, **_more: Any) -> None:
+def backfill_matter_rounds(*, using: str, **_more: Any) -> None:
     """Create the rounds of matters from before rounds were stored, from their entries; runs after migrations."""
     rows = Matter.objects.using(using).filter(rounds=None).select_related("holder")
     without = {matter.thread_id: matter for matter in rows}
@@ -145,14 +149,14 @@ def provide_rounds(*, using: str, **_more: Any) -> None:
     entries = Entry.objects.using(using).filter(thread__matter__rounds=None, thread__matter__isnull=False)
     made = []
     for thread, lines in group_entries_by_thread(entries):
-        state, matter = rules.fold(lines), without[thread]
+        state, matter = rules.fold_matter_entries(lines), without[thread]
         made += [
             Round(
                 matter=matter,
                 number=turn.number,
                 unit=groups[turn.unit],
                 place_path=matter.place_path,
-                **round_columns(turn),
+                **build_round_columns(turn),
             )
             for turn in (state.rounds if state else ())
         ]

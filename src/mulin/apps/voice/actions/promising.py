@@ -13,12 +13,12 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.clocks import due_day, version_of
-from mulin.apps.voice.actions.projection import keep_days
+from mulin.apps.voice.actions.clocks import clean_due_date, get_matter_response_class
+from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Commitment
 from mulin.apps.voice.rules import accepting, clock
-from mulin.apps.voice.rules.matter import Phase, Promise
+from mulin.apps.voice.rules.matter import CommitmentState, Phase
 from mulin.apps.voice.rules.promising import NEAREST
 from mulin.core import gate
 from mulin.core.events import MatterPromised, publish_event
@@ -29,10 +29,14 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.typed import normalize_input
 
-ANEW = frozenset({"asked", "handover_accepted", "reopened", "met", "released"})  # after these the holder answers anew
+RESTARTING_EVENT_TYPES = frozenset(
+    {"asked", "handover_accepted", "reopened", "met", "released"}
+)  # after these the holder answers anew
 
 
-def commit(transition: MatterTransaction, *, name: str, owner: Group, what: str, due: date, **more: Any) -> None:
+def create_commitment(
+    transition: MatterTransaction, *, name: str, owner: Group, what: str, due: date, **more: Any
+) -> None:
     """Record that a group owes a piece of work on a matter by a date."""
     number, now = transition.matter.thread.number, transition.writer.now
     fact = {"id": name, "owner": str(owner.uuid), "owner_name": owner.name, "what": what, "due": due.isoformat()}
@@ -49,31 +53,31 @@ def commit(transition: MatterTransaction, *, name: str, owner: Group, what: str,
     publish_event(MatterPromised(number, owner.name, what, due, now))
 
 
-def _first_said(transition: MatterTransaction, now: datetime) -> date:
+def _get_first_commitment_day(transition: MatterTransaction, now: datetime) -> date:
     """Return the day on which the current holder first named a due date, or today if it has not yet."""
     first = before = None
     for line in transition.writer.list_thread_entries(transition.matter.thread):
-        if line.verb in accepting.YES:
+        if line.verb in accepting.ACCEPTANCE_EVENT_TYPES:
             before = first
-        if line.verb == accepting.TAKEN_BACK:
+        if line.verb == accepting.ACCEPTANCE_UNDONE:
             first = before
-        elif line.verb in ANEW:
+        elif line.verb in RESTARTING_EVENT_TYPES:
             first = None
         elif first is None and line.verb in {"promised", "milestone"} and "resolution" not in line.payload:
             first = line.at
     return to_local_date(first or now)
 
 
-def same_words(one: str, other: str) -> bool:
+def is_same_wording(one: str, other: str) -> bool:
     """Return whether two commitment or milestone texts differ only in spaces and punctuation.
 
-    >>> same_words("修凳", "修 凳。"), same_words("修凳", "修门")
+    >>> is_same_wording("修凳", "修 凳。"), is_same_wording("修凳", "修门")
     (True, False)
     """
     return [*filter(str.isalnum, normalize_input(one))] == [*filter(str.isalnum, normalize_input(other))]
 
 
-def alone(transition: MatterTransaction, now: datetime) -> date:
+def compute_latest_unapproved_date(transition: MatterTransaction, now: datetime) -> date:
     """Return the latest due date that a unit may set without the community's approval.
 
     A unit that is late with its answer or its plan is held to the missed date. The limit counts from the day
@@ -81,43 +85,53 @@ def alone(transition: MatterTransaction, now: datetime) -> date:
     """
     state = transition.state
     if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
-        return clock.last_day(state.due)
+        return clock.to_deadline_day(state.due)
     standing = [one.due for one in state.open_promises]
     if state.phase is Phase.PLANNED and state.own_due is not None:
-        standing.append(clock.last_day(state.own_due))
-    today, most = to_local_date(now), timedelta(days=version_of(transition).promise_days)
-    return min(today + most, max(_first_said(transition, now) + most, today, *standing))
+        standing.append(clock.to_deadline_day(state.own_due))
+    today, most = to_local_date(now), timedelta(days=get_matter_response_class(transition).promise_days)
+    return min(today + most, max(_get_first_commitment_day(transition, now) + most, today, *standing))
 
 
-def promise(transition: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
+def add_or_reschedule_commitment(transition: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
     """Add a commitment of the holder, or change the date of its open one with the same wording."""
-    due_day(due, now)
+    clean_due_date(due, now)
     holder = transition.matter.holder
     for known in transition.state.open_promises:
-        if known.owner == str(holder.uuid) and same_words(known.what, what):
-            another_day(transition, known, due, "", now)
+        if known.owner == str(holder.uuid) and is_same_wording(known.what, what):
+            reschedule_commitment(transition, known, due, "", now)
             return
-    name, last = str(uuid.uuid4()), alone(transition, now)
+    name, last = str(uuid.uuid4()), compute_latest_unapproved_date(transition, now)
     late = {"late": True} if last < to_local_date(now) else {}
-    commit(transition, name=name, owner=holder, what=what, due=min(due, last), **late)
+    create_commitment(transition, name=name, owner=holder, what=what, due=min(due, last), **late)
     if due > last:
         why = _("已经过了最迟的日子") if late else _("超过了单位自己能答应的日子")
-        another_day(transition, transition.state.promises[-1], due, why, now)
+        reschedule_commitment(transition, transition.state.promises[-1], due, why, now)
 
 
-def another_day(transition: MatterTransaction, known: Promise, due: date, text: str, now: datetime) -> None:
+def reschedule_commitment(
+    transition: MatterTransaction, known: CommitmentState, due: date, text: str, now: datetime
+) -> None:
     """Bring a commitment's due date forward, or request a later one."""
-    fact = {"id": known.id, "what": known.what, "was": known.due.isoformat(), "due": due_day(due, now), "text": text}
+    fact = {
+        "id": known.id,
+        "what": known.what,
+        "was": known.due.isoformat(),
+        "due": clean_due_date(due, now),
+        "text": text,
+    }
     if due == known.due:
         raise Refusal(_("本来说好的就是%(day)s。") % {"day": format_short_date(due)})
     if due < known.due:
         transition.apply_entry("brought_forward", {**fact, **NEAREST})
     else:
         transition.apply_entry("date_proposed", fact)
-    keep_days(transition.matter, transition.state)
+    save_commitment_dates(transition.matter, transition.state)
 
 
-def chosen(transition: MatterTransaction, commitment: uuid.UUID | None, by: Viewer) -> Promise:
+def get_commitment_to_reschedule(
+    transition: MatterTransaction, commitment: uuid.UUID | None, by: Viewer
+) -> CommitmentState:
     """Return the named commitment or else the last one due, preferring those of the viewer's own units."""
     rows = transition.state.open_promises
     if commitment is not None:
@@ -135,7 +149,7 @@ def chosen(transition: MatterTransaction, commitment: uuid.UUID | None, by: View
     return last
 
 
-def asked(transition: MatterTransaction, commitment: uuid.UUID | None) -> Promise | None:
+def find_extension_request(transition: MatterTransaction, commitment: uuid.UUID | None) -> CommitmentState | None:
     """Return the commitment awaiting an extension, the named one or else the latest; None for a planned matter."""
     state = transition.state
     if state.phase is Phase.PLANNED:
@@ -150,7 +164,7 @@ def asked(transition: MatterTransaction, commitment: uuid.UUID | None) -> Promis
     return max(waiting, key=lambda row: row.wanted or row.due)
 
 
-def proposer(transition: MatterTransaction, known: Promise | None) -> str | None:
+def find_extension_requester(transition: MatterTransaction, known: CommitmentState | None) -> str | None:
     """Return the actor who last requested a later date for a commitment, or for the plan."""
     verbs = ["date_proposed"] if known else ["date_proposed", "milestone"]
     entries = transition.matter.thread.entries.filter(verb__in=verbs).order_by("-seq")

@@ -13,7 +13,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions.taking import take_voice
+from mulin.apps.voice.actions.taking import lock_voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import jobs, storage
 from mulin.core.gate import SYSTEM
@@ -32,12 +32,12 @@ def check_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRe
     return None if recording is None else sound.validate_recording(recording)
 
 
-def name_recording(recording: ValidatedRecording | None) -> dict[str, str]:
+def build_recording_payload(recording: ValidatedRecording | None) -> dict[str, str]:
     """Return the entry payload that holds a recording's hash; empty without a recording."""
     return {"recording": recording.sha256} if recording else {}
 
 
-def _store(name: uuid.UUID, recording: ValidatedRecording, suffix: str) -> dict[str, object]:
+def _store_recording_file(name: uuid.UUID, recording: ValidatedRecording, suffix: str) -> dict[str, object]:
     path = attachments.write_attachment_file(name, recording.data, suffix)
     return {
         "path": path,
@@ -47,17 +47,17 @@ def _store(name: uuid.UUID, recording: ValidatedRecording, suffix: str) -> dict[
     }
 
 
-def keep_recording(thread: Thread, recording: ValidatedRecording | None, *, role: str, now: datetime) -> None:
+def store_recording(thread: Thread, recording: ValidatedRecording | None, *, role: str, now: datetime) -> None:
     """Attach a recording to a voice's thread. Call this after the last refusal: a rollback leaves the file."""
     if recording is None:
         return
     name = uuid.uuid4()
-    file = _store(name, recording, sound.SUFFIXES[recording.content_type])
+    file = _store_recording_file(name, recording, sound.SUFFIXES[recording.content_type])
     Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file)
     jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
 
 
-def _convert(work: JobRun) -> None:
+def _convert_recording(work: JobRun) -> None:
     """Convert a stored recording to AAC, keeping the row's uuid, since a restore treats a missing uuid as erased."""
     row = Attachment.objects.select_related("thread").filter(uuid=work.facts["recording"]).first()
     if row is None or work.cursor.get("converted"):
@@ -68,15 +68,17 @@ def _convert(work: JobRun) -> None:
     if converted is None:
         return
     with work.step(converted=True), write_to_register(by=SYSTEM, now=work.now()) as writer:
-        take_voice(row.thread.number)  # an erasure holds this lock too
+        lock_voice(row.thread.number)  # an erasure holds this lock too
         there = Attachment.objects.filter(pk=row.pk)
         if there.exists():
-            there.update(**_store(row.uuid, converted, ".aac.m4a"))
-            writer.add_entry(row.thread, "recording_converted", {"was": row.sha256, **name_recording(converted)})
+            there.update(**_store_recording_file(row.uuid, converted, ".aac.m4a"))
+            writer.add_entry(
+                row.thread, "recording_converted", {"was": row.sha256, **build_recording_payload(converted)}
+            )
             file_removal.delete_files_on_commit(row.path, now=work.now())
 
 
-def find_changed() -> Iterator[Finding]:
+def verify_recording_hashes() -> Iterator[Finding]:
     """Yield a finding for each recording whose hash differs from its row's or is in no register entry."""
     rows = list(Attachment.objects.filter(role__in=RECORDING_ROLES).values_list("thread__number", "path", "sha256"))
     naming = Entry.objects.filter(payload__contains='"recording":"').values_list("payload", flat=True)
@@ -89,5 +91,5 @@ def find_changed() -> Iterator[Finding]:
             yield Finding(number, "录音和台账不一致")
 
 
-def register() -> None:
-    jobs.register(CONVERT, _convert, title=gettext_lazy("转换录音"))
+def register_conversion_job() -> None:
+    jobs.register(CONVERT, _convert_recording, title=gettext_lazy("转换录音"))

@@ -12,7 +12,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.queries.routes import changed
+from mulin.apps.voice.queries.routes import invalidate_route_cache
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
@@ -37,10 +37,13 @@ def add_route(
         same = Route.objects.select_for_update().filter(place=place, category=category, ends_on=None)
         for row in same:
             if row.starts_on >= starts_on:
-                raise Refusal(_("这里的这一类，已经从 %(day)s 起归%(unit)s了；请先停掉那一条。") % _named(row))
+                raise Refusal(
+                    _("这里的这一类，已经从 %(day)s 起归%(unit)s了；请先停掉那一条。")
+                    % _build_route_message_params(row)
+                )
             row.ends_on = starts_on - timedelta(days=1)
             row.save(update_fields=["ends_on"])
-        changed(to_local_date(now))
+        invalidate_route_cache(to_local_date(now))
         return Route.objects.create(
             place=place,
             place_path=place.path,
@@ -53,7 +56,7 @@ def add_route(
         )
 
 
-def _named(row: Route) -> dict[str, object]:
+def _build_route_message_params(row: Route) -> dict[str, object]:
     return {"day": row.starts_on, "unit": row.unit.name}
 
 
@@ -64,4 +67,4 @@ def end_route(*, route: Route, by: Viewer, now: datetime) -> None:
     day = to_local_date(now) - timedelta(days=1)
     with transaction.atomic():
         Route.objects.filter(pk=route.pk, ends_on=None).update(ends_on=max(day, route.starts_on - timedelta(days=1)))
-        changed(to_local_date(now))
+        invalidate_route_cache(to_local_date(now))

@@ -21,11 +21,11 @@ from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
-LONGEST_HOURS, LONGEST_DAYS, MOST_LEAST = 24 * 31, 366, 1000
+LONGEST_HOURS, LONGEST_DAYS, MAX_MINIMUM_SAMPLE = 24 * 31, 366, 1000
 
 
 @dataclass(frozen=True)
-class Version:
+class ResponseClassValues:
     """The values of a new response class version; only one of hours, days and working days is set."""
 
     name: str
@@ -40,7 +40,9 @@ class Version:
     promise_days: int = 60
 
 
-def set_class(*, code: str, version: Version, starts_on: date, source: str, by: Viewer, now: datetime) -> ResponseClass:
+def set_response_class(
+    *, code: str, version: ResponseClassValues, starts_on: date, source: str, by: Viewer, now: datetime
+) -> ResponseClass:
     """Add a version of a response class from a date on; matters opened earlier keep their version."""
     if not by.can_somewhere(VERB):
         raise Http404
@@ -77,12 +79,12 @@ def set_class(*, code: str, version: Version, starts_on: date, source: str, by: 
     return made
 
 
-def set_least(*, least: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RateRule:
+def set_minimum_sample(*, least: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RateRule:
     """Set, from a date on, the smallest number of cases for which a percentage is shown."""
     if not by.can_somewhere(VERB):
         raise Http404
-    if not 1 <= least <= MOST_LEAST:
-        raise Refusal(_("件数要在 1 到 %(most)s 之间。") % {"most": MOST_LEAST})
+    if not 1 <= least <= MAX_MINIMUM_SAMPLE:
+        raise Refusal(_("件数要在 1 到 %(most)s 之间。") % {"most": MAX_MINIMUM_SAMPLE})
     if not source.strip():
         raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
     if starts_on < to_local_date(now):

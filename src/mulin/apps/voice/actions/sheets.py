@@ -22,8 +22,8 @@ from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
-SIGNS = 8
-MOST = 100  # sheets of one print run
+CODE_LENGTH = 8
+MAX_SHEETS_PER_RUN = 100  # sheets of one print run
 
 
 class Typed(Refusal):
@@ -34,17 +34,17 @@ class Typed(Refusal):
         self.number = number
 
 
-def print_sheets(
+def create_paper_sheets(
     *, form: str, place: Place, copies: int, by: Viewer, now: datetime, voice: Voice | None = None
 ) -> list[Sheet]:
     """Create paper forms with new codes, either blank or for one voice."""
-    if not 1 <= copies <= MOST:
-        raise Refusal(_("一次印 1 到 %(most)s 张。") % {"most": MOST})
+    if not 1 <= copies <= MAX_SHEETS_PER_RUN:
+        raise Refusal(_("一次印 1 到 %(most)s 张。") % {"most": MAX_SHEETS_PER_RUN})
     if not by.can("voice.record", place.path):
         raise Http404
     return Sheet.objects.bulk_create(
         Sheet(
-            code=canon.code(secrets.token_hex(32), SIGNS, 4),
+            code=canon.code(secrets.token_hex(32), CODE_LENGTH, 4),
             form=form,
             place=place,
             place_path=place.path,
@@ -57,7 +57,7 @@ def print_sheets(
     )
 
 
-def type_in(*, code: str, act: Callable[[Sheet], str], by: Viewer, now: datetime) -> str:
+def type_in_sheet(*, code: str, act: Callable[[Sheet], str], by: Viewer, now: datetime) -> str:
     """Run a paper form's action `act` exactly once and return the register number that it produced.
 
     Raises

@@ -23,57 +23,59 @@ from mulin.core.gate import Viewer
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter, write_to_register
 
-SIGNS = 8
+SECRET_LENGTH = 8
 
 
 @dataclass(frozen=True)
-class Slip:
+class Receipt:
     """A voice with its plain receipt secret, which is shown or printed only once."""
 
     voice: Voice
     secret: str
 
 
-def _mac(purpose: str, text: str, key: str = "") -> bytes:
+def _compute_hmac(purpose: str, text: str, key: str = "") -> bytes:
     return hmac.new((key or settings.SECRET_KEY).encode(), f"{purpose}\n{text}".encode(), hashlib.sha256).digest()
 
 
-def make_secret(number: str, key: str) -> str:
+def derive_receipt_secret(number: str, key: str) -> str:
     """Return the receipt secret for a voice number and form token, or a random one without a token.
 
     Written in two groups of four (`8K3Q-7M2D`).
     """
-    seed = _mac("slip-secret", f"{number}\n{key}").hex() if key else secrets.token_hex(32)
-    return canon.code(seed, SIGNS, 4)
+    seed = _compute_hmac("slip-secret", f"{number}\n{key}").hex() if key else secrets.token_hex(32)
+    return canon.code(seed, SECRET_LENGTH, 4)
 
 
-def secret_mac(number: str, secret: str, key: str = "") -> str:
+def compute_secret_hmac(number: str, secret: str, key: str = "") -> str:
     """Return the stored HMAC of a receipt secret, under the server's current key or a given former one."""
-    return _mac("slip-mac", f"{number}\n{canon.read_code(secret)}", key).hex()
+    return _compute_hmac("slip-mac", f"{number}\n{canon.read_code(secret)}", key).hex()
 
 
-def fits(voice: Voice, secret: str) -> bool:
+def is_receipt_secret_valid(voice: Voice, secret: str) -> bool:
     """Return whether a secret opens a voice, under the current or a former key; compares in constant time."""
     # Former keys are tried too, so that printed receipts survive a key rotation.
     number, keys = voice.thread.number, (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
-    macs = [secret_mac(number, secret, key) for key in keys]
+    macs = [compute_secret_hmac(number, secret, key) for key in keys]
     return bool(voice.slip_mac) and any(hmac.compare_digest(voice.slip_mac, mac) for mac in macs)
 
 
-def issue(writer: RegisterWriter, voice: Voice, *, key: str, reason: str = "") -> Slip:
+def issue_receipt(writer: RegisterWriter, voice: Voice, *, key: str, reason: str = "") -> Receipt:
     """Issue a receipt secret for a voice in the caller's transaction, invalidating any earlier one."""
-    secret = make_secret(voice.thread.number, key)
-    mac = secret_mac(voice.thread.number, secret)
+    secret = derive_receipt_secret(voice.thread.number, key)
+    mac = compute_secret_hmac(voice.thread.number, secret)
     if mac != voice.slip_mac:
         writer.add_entry(
             voice.thread, "slip_issued", {"again": bool(voice.slip_mac), "reason": reason}, on_behalf_of=""
         )
     voice.slip_mac, voice.slip_printed_at = mac, writer.now
     voice.save(update_fields=["slip_mac", "slip_printed_at"])
-    return Slip(voice, secret)
+    return Receipt(voice, secret)
 
 
-def print_slips(*, numbers: Iterable[str], by: Viewer, now: datetime, key: str, reason: str = "") -> list[Slip]:
+def issue_receipts_for_printing(
+    *, numbers: Iterable[str], by: Viewer, now: datetime, key: str, reason: str = ""
+) -> list[Receipt]:
     """Issue the receipts of one print run, in the order of the given numbers.
 
     The same token gives the same secrets: a jammed printer loses nothing. Numbers the worker may not record for are
@@ -88,6 +90,8 @@ def print_slips(*, numbers: Iterable[str], by: Viewer, now: datetime, key: str, 
             for voice in Voice.objects.filter(thread__number__in=wanted).select_related("thread", "place", "words")
             if gate.has_permission(by, "voice.record", voice)
         }
-        made = [issue(writer, found[number], key=key, reason=reason) for number in wanted if number in found]
-        speakers.recognise_all([slip.voice for slip in made], writer)  # whoever is handed a slip has been seen
+        made = [issue_receipt(writer, found[number], key=key, reason=reason) for number in wanted if number in found]
+        speakers.promote_followers_to_evaluators(
+            [slip.voice for slip in made], writer
+        )  # whoever is handed a slip has been seen
         return made

@@ -14,10 +14,10 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import judging, marking
-from mulin.apps.voice.actions.taking import refuse_gone, take_voice
+from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.staff import on_units_side
+from mulin.apps.voice.queries.staff import is_viewer_in_responsible_unit
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core import events, gate
 from mulin.core.events import PeopleMoved
@@ -29,14 +29,14 @@ from mulin.core.refusals import Refusal
 UNSETTLED = Q(phase__in=[*LIVE, *JUDGING])
 
 
-def _matters(voices: Iterable[Voice]) -> list[str]:
+def _list_unsettled_matter_numbers(voices: Iterable[Voice]) -> list[str]:
     """Return the numbers of unsettled matters linked to these voices or evaluated through them."""
     keys = [voice.pk for voice in voices]
     here = Q(links__voice__in=keys, links__undone_at=None) | Q(evaluations__voice__in=keys)
     return sorted(set(Matter.objects.filter(here, UNSETTLED).values_list("thread__number", flat=True)))
 
 
-def mark_again(
+def refresh_matter_speakers(
     voices: Iterable[Voice], writer: RegisterWriter, *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> None:
     """Update the speaker marks of the unsettled matters of voices whose speakers have changed.
@@ -44,58 +44,62 @@ def mark_again(
     Call this inside `write_to_register`, with the voices already saved. The voices numbered in `judge` only followed
     and may evaluate from now on; evaluations made through those in `unjudged` were not their speakers'.
     """
-    for number in _matters(voices):
+    for number in _list_unsettled_matter_numbers(voices):
         transition = lock_matter(writer, number)
-        if marking.mark(transition, judge=judge, unjudged=unjudged):
+        if marking.update_speaker_marks(transition, judge=judge, unjudged=unjudged):
             if transition.state.phase in JUDGING:
-                judging.count_again(transition)
+                judging.recompute_matter_outcome(transition)
             transition.save_and_notify()
 
 
-def hold(writer: RegisterWriter, number: str) -> MatterTransaction | None:
+def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransaction | None:
     """Lock a voice's unsettled matter, if any. Call this before locking the voice: all actions use that order."""
     rows = Matter.objects.filter(UNSETTLED, links__voice__thread__number=number, links__undone_at=None)
     found = rows.values_list("thread__number", flat=True).first()
     return lock_matter(writer, found) if found else None
 
 
-def refuse_party(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
+def forbid_interested_withdrawal(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
     """Refuse a withdrawal on a speaker's behalf by the unit or the voice's recorder during the evaluation.
 
     A withdrawal would remove an evaluation.
     """
     if held is None or held.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
         return
-    if on_units_side(by, held.matter, held.state) or by.ref == voice.recorded_by:
+    if is_viewer_in_responsible_unit(by, held.matter, held.state) or by.ref == voice.recorded_by:
         raise Refusal(_("正在请大家评这件事：办事的单位和当初记录的人不能替人收回，请换一位同事来记。"))
 
 
-def recognise(*, number: str, by: Viewer, now: datetime) -> Voice:
+def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Let a speaker who only followed a matter evaluate it, after a card sign-in or contact with a worker.
 
     With a card, the voice is attributed to the card's holder and counts with that person's other voices.
     """
     with write_to_register(by=by, now=now) as writer:
-        held = hold(writer, number)
-        voice = take_voice(number)
+        held = lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
         worker = gate.has_permission(by, "voice.record", voice) or gate.has_permission(by, "voice.judge", voice)
         if not (worker or (by.person and gate.has_permission(by, "own", voice))):
             raise Http404
-        refuse_gone(voice)
-        if held is not None and held.state.phase in JUDGING and on_units_side(by, held.matter, held.state):
+        require_active_voice(voice)
+        if (
+            held is not None
+            and held.state.phase in JUDGING
+            and is_viewer_in_responsible_unit(by, held.matter, held.state)
+        ):
             raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
         if by.person and voice.speaker is None and number in by.slips and not voice.confidential:
             voice.speaker = Person.objects.get(uuid=by.person)
             voice.save(update_fields=["speaker"])
-        mark_again([voice], writer, judge=[number])
+        refresh_matter_speakers([voice], writer, judge=[number])
     return voice
 
 
-def recognise_all(voices: Iterable[Voice], writer: RegisterWriter) -> None:
+def promote_followers_to_evaluators(voices: Iterable[Voice], writer: RegisterWriter) -> None:
     """Let those of these voices that only follow their matter evaluate it, since staff have met the speakers."""
     rows = Voice.objects.filter(pk__in=[voice.pk for voice in voices], links__judges=False, links__undone_at=None)
     if follow := list(rows.select_related("thread").distinct()):
-        mark_again(follow, writer, judge=[voice.thread.number for voice in follow])
+        refresh_matter_speakers(follow, writer, judge=[voice.thread.number for voice in follow])
 
 
 def on_people_moved(event: PeopleMoved) -> None:
@@ -104,8 +108,8 @@ def on_people_moved(event: PeopleMoved) -> None:
     standing = list(voices.filter(links__matter__phase__in=[*LIVE, *JUDGING]).distinct())
     if standing:
         with write_to_register(by=SYSTEM, now=event.at) as writer:
-            mark_again(standing, writer)
+            refresh_matter_speakers(standing, writer)
 
 
-def subscribe() -> None:
+def subscribe_to_people_events() -> None:
     events.subscribe(PeopleMoved, on_people_moved)

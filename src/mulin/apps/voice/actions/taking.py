@@ -12,7 +12,7 @@ from mulin.core.records.locking import lock_row
 from mulin.core.refusals import Refusal
 
 
-def take_voice(number: str) -> Voice:
+def lock_voice(number: str) -> Voice:
     """Lock and return the voice with this number, or raise `Http404`."""
     voice = lock_row(Voice, "thread", "speaker", thread__number=number)
     if voice is None:
@@ -20,7 +20,7 @@ def take_voice(number: str) -> Voice:
     return voice
 
 
-def refuse_gone(voice: Voice) -> None:
+def require_active_voice(voice: Voice) -> None:
     """Refuse any action on a voice that was withdrawn or entered by mistake."""
     if voice.state == Voice.State.WITHDRAWN:
         raise Refusal(_("这条民声已经收回了。"))
@@ -28,13 +28,13 @@ def refuse_gone(voice: Voice) -> None:
         raise Refusal(_("这条民声是录入时弄错的，已经撤销了。"))
 
 
-def need_own(by: Viewer, voice: Voice) -> None:
+def require_speaker_or_worker(by: Viewer, voice: Voice) -> None:
     """Raise `Http404` unless the viewer is a voice's speaker or may record voices there."""
     if not (gate.has_permission(by, "own", voice) or gate.has_permission(by, "voice.record", voice)):
         raise Http404
 
 
-def for_whom(by: Viewer, voice: Voice) -> str:
+def get_represented_speaker(by: Viewer, voice: Voice) -> str:
     """Return the uuid of the speaker for whom the viewer acts; "" if that is the viewer or is not registered."""
     person = str(voice.speaker.uuid) if voice.speaker else ""
     return "" if by.person == person or gate.has_permission(by, "own", voice) else person

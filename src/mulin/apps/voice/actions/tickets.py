@@ -11,13 +11,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, speakers
 from mulin.apps.voice.actions.confidential import conceal_caller
-from mulin.apps.voice.actions.intake import HEARING, Speaker
-from mulin.apps.voice.actions.taking import refuse_gone, take_voice
+from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME, Speaker
+from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
-from mulin.apps.voice.actions.whereabouts import Where
+from mulin.apps.voice.actions.whereabouts import ProblemLocation
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.locating import spot_named
-from mulin.apps.voice.rules.tickets import DUE_SET, SAVED, normalise_ticket
+from mulin.apps.voice.queries.locating import find_place_by_description
+from mulin.apps.voice.rules.tickets import TICKET_DUE_SET, TICKET_REPLY_SAVED, normalise_ticket_number
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
@@ -33,7 +33,7 @@ FARTHEST = timedelta(days=366)  # from now, either way: a year typed wrong is ca
 
 
 @dataclass(frozen=True)
-class Ticket:
+class HotlineTicket:
     """A hotline call's ticket number, deadline, handover time and confidentiality flag (是否保密)."""
 
     number: str
@@ -42,9 +42,9 @@ class Ticket:
     confidential: bool = False
 
 
-def _check_ticket(ticket: Ticket, now: datetime, voice: Voice | None = None) -> str:
+def _check_ticket(ticket: HotlineTicket, now: datetime, voice: Voice | None = None) -> str:
     """Validate a hotline ticket and return its normalised number."""
-    number = normalise_ticket(ticket.number)
+    number = normalise_ticket_number(ticket.number)
     if not number or len(number) > LONGEST_NUMBER:
         raise Refusal(_("请照工单写上工单号，最多 60 个字。"))
     if ticket.handed_at and ticket.handed_at > now + timedelta(minutes=5):
@@ -61,7 +61,7 @@ def _check_ticket(ticket: Ticket, now: datetime, voice: Voice | None = None) -> 
 
 def record_ticket(
     *,
-    ticket: Ticket,
+    ticket: HotlineTicket,
     words: str,
     community: Place,
     by: Viewer,
@@ -78,7 +78,7 @@ def record_ticket(
     with write_to_register(by=by, now=now):
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Voice.objects.select_related("thread").get(thread__number=earlier)
-        voice = intake.record(
+        voice = intake.record_voice(
             by=by,
             now=now,
             words=words,
@@ -86,7 +86,9 @@ def record_ticket(
             place=community,
             speaker=Speaker(name=name, phone=phone),
             heard_at=heard_at,
-            where=Where(where, spot_named(community.path, where) if where else None, for_unit=True),
+            where=ProblemLocation(
+                where, find_place_by_description(community.path, where) if where else None, for_unit=True
+            ),
             with_slip=False,
             ticket=_check_ticket(ticket, now),
             ticket_due_at=ticket.due_at,
@@ -103,24 +105,24 @@ def _save_with_clock(
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
     limit = voice.hotline_limit
     if voice.state == Voice.State.WAITING:
-        voice.due_at = voice.cap_at_hotline_deadline(voice.recorded_at + HEARING)
+        voice.due_at = voice.cap_at_hotline_deadline(voice.recorded_at + FIRST_RESPONSE_TIME)
         writer.update_thread(voice.thread, due=voice.due_at)
     voice.save()
     if held is not None and limit != was:
-        held.apply_entry(DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
+        held.apply_entry(TICKET_DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
         held.save_and_notify()
 
 
-def correct_ticket(*, number: str, ticket: Ticket, by: Viewer, now: datetime) -> Voice:
+def correct_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datetime) -> Voice:
     """Set or correct a voice's hotline ticket details; a new deadline requires a new reply."""
     with write_to_register(by=by, now=now) as writer:
         # The matter is locked before the voice, as in every other action.
-        held = speakers.hold(writer, number)
-        voice = take_voice(number)
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        refuse_gone(voice)
+        require_active_voice(voice)
         checked = _check_ticket(ticket, now, voice)
-        if ticket == Ticket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
+        if ticket == HotlineTicket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
             return voice
         was, concealing = voice.hotline_limit, ticket.confidential and not voice.confidential
         if ticket.due_at and ticket.due_at != voice.ticket_due_at:
@@ -136,38 +138,40 @@ def correct_ticket(*, number: str, ticket: Ticket, by: Viewer, now: datetime) ->
         writer.add_entry(voice.thread, "ticket_noted", {})
         _save_with_clock(writer, voice, held, was)
         if concealing:
-            speakers.mark_again([voice], writer)
+            speakers.refresh_matter_speakers([voice], writer)
             search_index.refresh_search_index(search.VOICE, [voice.pk])
             draft = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
             notifications.readdress_pending_notifications(draft, now=now)
     return voice
 
 
-def _take_ticket(number: str, by: Viewer) -> Voice:
-    voice = take_voice(number)
+def _lock_ticket_voice(number: str, by: Viewer) -> Voice:
+    voice = lock_voice(number)
     gate.require_permission(by, "matter.open", voice)
     if not voice.ticket or voice.state == Voice.State.MISTAKE:
         raise Refusal(_("%(number)s 不是热线工单。") % {"number": number})
     return voice
 
 
-def save_reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Voice:
+def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Voice:
     """Save the worker's reply to a hotline ticket as sealed text; an empty one restores the generated draft."""
     with write_to_register(by=by, now=now) as writer:
-        voice = _take_ticket(number, by)
+        voice = _lock_ticket_voice(number, by)
         if idempotency.claim_form_token(key, now=now) is None:
             writer.add_entry(
-                voice.thread, SAVED, {"text": store_sealed_text(intake.clean_words(text))[1]} if text.strip() else {}
+                voice.thread,
+                TICKET_REPLY_SAVED,
+                {"text": store_sealed_text(intake.clean_words(text))[1]} if text.strip() else {},
             )
             idempotency.store_form_token_result(key, number)
     return voice
 
 
-def mark_replied(*, number: str, by: Viewer, now: datetime, replied: bool = True) -> Voice:
+def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool = True) -> Voice:
     """Mark a ticket's reply as sent to the hotline, which lifts the hotline's deadline, or undo that."""
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.hold(writer, number)
-        voice = _take_ticket(number, by)
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = _lock_ticket_voice(number, by)
         if replied != (voice.replied_at is not None):
             was, voice.replied_at = voice.hotline_limit, now if replied else None
             writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})

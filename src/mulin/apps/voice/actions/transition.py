@@ -12,12 +12,12 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import marking, passing_on
-from mulin.apps.voice.actions.projection import project
+from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.doors import doors_in, public_doors, told
-from mulin.apps.voice.rules.speakers import Mark, marks
-from mulin.apps.voice.rules.state import Round
+from mulin.apps.voice.rules.doors import find_disclosed_door_path, find_door_numbers, find_doors_in_payload
+from mulin.apps.voice.rules.speakers import SpeakerMark, compute_speaker_marks
+from mulin.apps.voice.rules.state import RoundState
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
@@ -28,9 +28,9 @@ from mulin.core.records.writing import EntryData, RegisterWriter
 from mulin.core.refusals import Refusal
 
 
-def refuse_doors(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
+def forbid_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
     """Refuse a public payload that names a speaker's door; `voices` is queried only if it names any door."""
-    doors = public_doors(payload)
+    doors = find_doors_in_payload(payload)
     if not doors:
         return
     paths, addresses = set(), ""
@@ -38,52 +38,54 @@ def refuse_doors(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
     for kind, path, own_kind, own_path, address in voices.values_list(*columns):
         paths |= {at for one, at in ((kind, path), (own_kind, own_path)) if one == Kind.DOOR}
         addresses += f"{address}\n"
-    if told(doors, paths) or {*doors} & {*doors_in(addresses)}:
+    if find_disclosed_door_path(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
         raise Refusal(_("这里大家都看得到，不能写反映人的门牌。写到楼栋就行；要上门的人另外看得到地方。"))
 
 
 @dataclass
-class MatterTransaction(FoldedTransaction[rules.Matter]):
+class MatterTransaction(FoldedTransaction[rules.MatterState]):
     """A locked matter with its state; its rows follow the `new_entries` only in `save_and_notify`."""
 
     matter: Matter
     new_entries: list[EntryData] = field(default_factory=list)
     relayed: Mapping[str, Any] = field(default_factory=dict)  # who of a unit said so, where a worker writes for it
-    saved_rounds: tuple[Round, ...] = field(init=False)
-    saved_marks: dict[str, Mark] = field(init=False)
+    saved_rounds: tuple[RoundState, ...] = field(init=False)
+    saved_marks: dict[str, SpeakerMark] = field(init=False)
 
     def __post_init__(self) -> None:
-        self.saved_rounds, self.saved_marks = self.state.rounds, marks(self.state)
+        self.saved_rounds, self.saved_marks = self.state.rounds, compute_speaker_marks(self.state)
 
     @property
     def thread(self) -> Thread:
         """Return the matter's thread."""
         return self.matter.thread
 
-    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.Matter:
+    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.MatterState:
         """Apply an entry that also says who `relayed` it."""
         return super().apply_entry(verb, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
 
-    def check_entry(self, entry: EntryData) -> rules.Matter:
+    def check_entry(self, entry: EntryData) -> rules.MatterState:
         """Apply the matter's rules, and refuse a public text that names a speaker's door."""
-        after = rules.step(self.state, entry)
+        after = rules.apply_matter_entry(self.state, entry)
         assert after is not None  # noqa: S101  a matter that was opened stays one
-        if public_doors(entry.payload):
-            refuse_doors(entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None))
+        if find_doors_in_payload(entry.payload):
+            forbid_speaker_addresses(
+                entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None)
+            )
         return after
 
-    def project_entry(self, entry: EntryData, _before: rules.Matter, /) -> None:
+    def project_entry(self, entry: EntryData, _before: rules.MatterState, /) -> None:
         """Keep the entry for `save_and_notify`."""
         self.new_entries.append(entry)
 
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
         if any(line.verb in marking.CHANGING for line in self.new_entries):
-            marking.mark(self)
-        project(self.writer, self.matter, self.state, self.saved_rounds)
-        marking.project(self.matter, self.saved_marks, now := marks(self.state))
+            marking.update_speaker_marks(self)
+        save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
+        marking.save_speaker_marks(self.matter, self.saved_marks, now := compute_speaker_marks(self.state))
         self.saved_rounds, self.saved_marks = self.state.rounds, now
-        passing_on.of_matter(self.matter, self.new_entries, self.writer)
+        passing_on.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
         return self.matter
 
@@ -91,7 +93,7 @@ class MatterTransaction(FoldedTransaction[rules.Matter]):
 def lock_matter(writer: RegisterWriter, number: str) -> MatterTransaction:
     """Lock and fold a matter inside an open transaction, for the system's steps and actions on several rows."""
     matter = lock_row_or_404(Matter, "thread", "holder", thread__number=number)
-    state = rules.fold(writer.list_thread_entries(matter.thread))
+    state = rules.fold_matter_entries(writer.list_thread_entries(matter.thread))
     assert state is not None  # noqa: S101  the row exists only behind its `opened` entry
     return MatterTransaction(writer, state, matter)
 

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import attributing
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.voices import own_page
+from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core import gate
 from mulin.core.access.views.wrong_person import CorrectPersonForm, serve_wrong_person_page
 from mulin.core.pages import Request, declare_page_access
@@ -25,13 +25,15 @@ class SpeakerForm(CorrectPersonForm):
 
 
 @declare_page_access(verb="voice.record", post=True)
-def who(request: Request, number: str) -> HttpResponse:
+def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
     """Show the form that attributes a voice to another speaker, with the consequences of doing so."""
     viewer, now = request.viewer, timezone.now()
     rows = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
     voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
     gate.require_permission(viewer, "voice.record", voice)
-    judged = attributing.still_counts(own_page(voice, now=now).judged, voice, attributing.ASKED)
+    judged = attributing.is_evaluation_removable(
+        build_speaker_page(voice, now=now).judged, voice, attributing.IN_PERSON_METHODS
+    )
     name = getattr(voice.speaker_group, "name", voice.listed_name) or _("匿名")
     return serve_wrong_person_page(
         request,
@@ -45,7 +47,7 @@ def who(request: Request, number: str) -> HttpResponse:
             _("尚未通知的进展，改为通知这一位。"),
             _("已登记的回访问的是原来那位，不再计入，请重新回访这一位。") if judged else _("已结案的回访结果不变。"),
         ],
-        move=lambda person, form: attributing.put_down_to(
+        move=lambda person, form: attributing.reassign_voice_speaker(
             number=number, person=person, slip_astray=form.cleaned_data["slip_astray"], by=viewer, now=now
         ),
         form=SpeakerForm,
@@ -53,7 +55,7 @@ def who(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.judge", post=True)
-def judged_by_another(request: Request, number: str) -> HttpResponse:
+def confirm_evaluation_removal(request: Request, number: str) -> HttpResponse:
     """Ask for confirmation, then remove an evaluation given by somebody other than the speaker."""
     viewer = request.viewer
     gate.require_permission(
@@ -61,7 +63,7 @@ def judged_by_another(request: Request, number: str) -> HttpResponse:
     )
     action = Action(
         _("删除回访"),
-        lambda _form: attributing.judged_by_another(number=number, by=viewer, now=timezone.now()),
+        lambda _form: attributing.remove_misattributed_evaluation(number=number, by=viewer, now=timezone.now()),
         note=_("这次回访和附的话都删掉，要重新问本人。不能撤回。"),
         success=_("已删除，请再问本人。"),
         button=_("不是本人说的，删除"),

@@ -11,8 +11,8 @@ from django.http import HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.many import for_each
-from mulin.apps.voice.queries.voices import A_RUN
+from mulin.apps.voice.actions.many import run_bulk_action
+from mulin.apps.voice.queries.voices import MAX_BATCH_SIZE
 from mulin.core.exports import Disclosure
 from mulin.core.language import is_english_active
 from mulin.core.pages import Request
@@ -23,10 +23,10 @@ from mulin.core.workbench import Action
 from mulin.engines import typeset
 
 
-def read_numbers(request: Request, name: str = "n") -> list[str]:
+def read_ticked_numbers(request: Request, name: str = "n") -> list[str]:
     """Return the reference numbers submitted under a parameter name, skipping non-ASCII or unprintable values."""
     sent = request.POST.getlist(name) or request.GET.getlist(name)
-    return [number for number in sent[:A_RUN] if number.isascii() and number.isprintable()]
+    return [number for number in sent[:MAX_BATCH_SIZE] if number.isascii() and number.isprintable()]
 
 
 def build_bulk_action(
@@ -42,14 +42,16 @@ def build_bulk_action(
 
     def run(sent: forms.Form) -> None:
         data, now, numbers = sent.cleaned_data, timezone.now(), [row.thread.number for row in rows]
-        for_each(numbers=numbers, step=lambda one: step(one, data, now), by=request.viewer, now=now, key=data["key"])
+        run_bulk_action(
+            numbers=numbers, step=lambda one: step(one, data, now), by=request.viewer, now=now, key=data["key"]
+        )
 
     success = _("%(what)s：已处理 %(n)s 项。") % {"what": label, "n": len(rows)}
-    note += _("一次办不了更多，其余的还在名单上。") if len(rows) == A_RUN else ""
+    note += _("一次办不了更多，其余的还在名单上。") if len(rows) == MAX_BATCH_SIZE else ""
     return Action(label, run, form, note=note, success=success, intro="voice/ticked_numbers.html")
 
 
-def print_list(
+def render_ticked_rows_pdf(
     title: str, columns: dict[str, int], rows: Sequence[Any], lines: list[list[str]], discloses: Disclosure
 ) -> HttpResponse:
     """Return the ticked rows as a PDF; `columns` maps each heading to its share of the width."""

@@ -14,11 +14,11 @@ from django.utils.translation import gettext_noop, ngettext, pgettext
 
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.list_filters import build_place_filter
-from mulin.apps.voice.forms.judging import SATISFIED
+from mulin.apps.voice.forms.judging import SATISFACTION_CHOICES
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.disclosures import disclosed_by
-from mulin.apps.voice.queries.ringing import in_turn, judged_today, to_ring
-from mulin.apps.voice.table import call_table
+from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.ringing import list_callable_now, list_evaluations_recorded_today, list_speakers_to_call
+from mulin.apps.voice.table import iter_call_list_rows
 from mulin.core.gate import Viewer
 from mulin.core.language import format_deadline
 from mulin.core.pages import Request, declare_page_access
@@ -35,15 +35,15 @@ from mulin.core.workbench import (
     serve_list,
 )
 
-A_DAY = 100  # follow-ups of today, and requests of units, that the page shows
+MAX_SIDE_ROWS = 100  # follow-ups of today, and requests of units, that the page shows
 
 
-def _build_speaker(voice: Any) -> Cell:
+def _build_speaker_cell(voice: Any) -> Cell:
     names = dict.fromkeys((get_community_title(voice.place_path), voice.place.title))
     return Cell(voice.speaker_label, note=" · ".join(names))
 
 
-def _build_tries(voice: Any) -> Cell:
+def _build_attempts_cell(voice: Any) -> Cell:
     text = (
         ngettext("已拨 %(n)s 次", "已拨 %(n)s 次", voice.tries) % {"n": voice.tries} if voice.tries else _("还没打过")
     )
@@ -68,20 +68,20 @@ def _build_columns(viewer: Viewer, now: datetime) -> list[Column]:
         return Cell(_("登记回访"), href=reverse("voice:judge_desk", args=[voice.thread.number]), style="button")
 
     return [
-        Column(pgettext("field", "反映人"), _build_speaker, sort="place_path"),
+        Column(pgettext("field", "反映人"), _build_speaker_cell, sort="place_path"),
         Column(pgettext("kind", "事项"), lambda voice: Cell(voice.about, note=voice.thread.number), sort="about"),
         Column(_("回访期限"), lambda voice: build_deadline_cell(voice.last_day, now), sort="last_day"),
-        Column(_("拨打情况"), _build_tries, sort="tries"),
+        Column(_("拨打情况"), _build_attempts_cell, sort="tries"),
         Column(_("电话"), build_call),
         Column(_("回访"), build_follow_up),
     ]
 
 
 @declare_page_access(verb="voice.judge")
-def call_list(request: Request) -> HttpResponse:
+def list_follow_up_calls(request: Request) -> HttpResponse:
     """List the speakers who may evaluate now, then units' call requests and the evaluations recorded today."""
     viewer, now = request.viewer, timezone.now()
-    rows = to_ring(viewer, now=now).annotate(holder_uuid=F("links__matter__holder__uuid"))
+    rows = list_speakers_to_call(viewer, now=now).annotate(holder_uuid=F("links__matter__holder__uuid"))
     tries = {
         "none": (_("还没打过"), Q(tries=None)),
         "missed": (_("没人接"), Q(tries__gt=0, ring_at=None, declined_at=None)),
@@ -104,13 +104,16 @@ def call_list(request: Request) -> HttpResponse:
             ),
             build_place_filter(request, "voice.judge"),
         ],
-        export=Export(lambda found: disclosed_by(found, gettext_noop("导出回访名单"), field="address"), call_table),
+        export=Export(
+            lambda found: build_speaker_disclosure(found, gettext_noop("导出回访名单"), field="address"),
+            iter_call_list_rows,
+        ),
         empty=_("没有待回访的反映人"),
     )
     context = {
-        "calls": voices.calls(viewer)[:A_DAY],
-        "first": in_turn(viewer, now=now).first(),
-        "judged": judged_today(viewer, now=now)[:A_DAY],
-        "satisfaction": ["", *(word for _mark, word in reversed(SATISFIED))],
+        "calls": voices.list_open_call_requests(viewer)[:MAX_SIDE_ROWS],
+        "first": list_callable_now(viewer, now=now).first(),
+        "judged": list_evaluations_recorded_today(viewer, now=now)[:MAX_SIDE_ROWS],
+        "satisfaction": ["", *(word for _mark, word in reversed(SATISFACTION_CHOICES))],
     }
     return serve_list(request, listing, "voice/call_list.html", context)

@@ -14,8 +14,8 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions.categories import EDIT, GO_BACK, set_category, use
-from mulin.apps.voice.actions.learning import KEPT, counts
+from mulin.apps.voice.actions.categories import EDIT, GO_BACK, activate_classifier_version, set_category
+from mulin.apps.voice.actions.learning import VERSIONS_KEPT, parse_confusion_matrix
 from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
 from mulin.apps.voice.queries import categories
@@ -36,11 +36,11 @@ from mulin.core.workbench import (
     serve_list,
 )
 
-CORRECTIONS, PAIRS, VERSIONS = 10, 5, KEPT + 2
+CORRECTIONS, PAIRS, VERSIONS = 10, 5, VERSIONS_KEPT + 2
 
 
 @dataclass(frozen=True)
-class Line:
+class CategoryAccuracyRow:
     """A category with the number of its held-out matters that the classifier got right."""
 
     row: Category
@@ -49,11 +49,11 @@ class Line:
     of: int
 
 
-def _lines(rows: list[Category], table: dict[tuple[str, str], int]) -> list[Line]:
+def _build_accuracy_rows(rows: list[Category], table: dict[tuple[str, str], int]) -> list[CategoryAccuracyRow]:
     return [
-        Line(
+        CategoryAccuracyRow(
             row,
-            categories.name(row.code),
+            categories.get_category_name(row.code),
             table.get((row.code, row.code), 0),
             sum(n for (truth, _said), n in table.items() if truth == row.code),
         )
@@ -61,25 +61,28 @@ def _lines(rows: list[Category], table: dict[tuple[str, str], int]) -> list[Line
     ]
 
 
-def _pairs(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
+def _list_confused_pairs(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
     wrong = sorted(((n, pair) for pair, n in table.items() if pair[0] != pair[1]), key=lambda one: (-one[0], one[1]))
-    return [(categories.name(truth), categories.name(said), n) for n, (truth, said) in wrong[:PAIRS]]
+    return [
+        (categories.get_category_name(truth), categories.get_category_name(said), n)
+        for n, (truth, said) in wrong[:PAIRS]
+    ]
 
 
 @declare_page_access(verb="office.see")
-def overview(request: Request) -> HttpResponse:
+def list_matter_categories(request: Request) -> HttpResponse:
     """Show the categories with their suggestion accuracy, recent corrections and classifier versions."""
     viewer, now = request.viewer, timezone.now()
     versions = list(Learnt.objects.defer("data").order_by("-version")[:VERSIONS])
     current = next((row for row in versions if row.in_use), None) or Learnt.objects.filter(in_use=True).first()
-    table = counts(current) if current else {}
+    table = parse_confusion_matrix(current) if current else {}
     corrected = Decision.objects.filter(kind=Decision.Kind.CORRECTED).select_related("matter__thread")
     made = {kind: Decision.objects.filter(kind=kind).count() for kind in (Decision.Kind.ACCEPTED, Decision.Kind.CHOSEN)}
     edits = viewer.can_somewhere(EDIT)
     listing = Listing(
         title=_("事项类别"),
         subtitle=_("受理时按原话提示三个类别，由社工选定"),
-        rows=_lines(categories.on(to_local_date(now)), table),
+        rows=_build_accuracy_rows(categories.list_categories_on(to_local_date(now)), table),
         columns=[
             Column(
                 gettext_lazy("类别"),
@@ -102,9 +105,9 @@ def overview(request: Request) -> HttpResponse:
     context = {
         "versions": versions,
         "current": current,
-        "pairs": _pairs(table),
+        "pairs": _list_confused_pairs(table),
         "corrections": [
-            (row, categories.name(row.was), categories.name(row.category))
+            (row, categories.get_category_name(row.was), categories.get_category_name(row.category))
             for row in corrected.order_by("-at", "-pk")[:CORRECTIONS]
         ],
         "made": made,
@@ -114,16 +117,16 @@ def overview(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=GO_BACK, get=False, post=True)
-def go_back(request: Request, version: int) -> HttpResponse:
+def switch_classifier_version(request: Request, version: int) -> HttpResponse:
     """Activate another trained version of the category classifier."""
     with refusal_as_message(request):
-        row = use(version=version, by=request.viewer, now=timezone.now())
+        row = activate_classifier_version(version=version, by=request.viewer, now=timezone.now())
         messages.success(request, _("现在用第 %(version)s 版。") % {"version": row.version})
     return redirect("voice:categories")
 
 
 @declare_page_access(verb=EDIT, post=True)
-def edit(request: Request, code: str = "") -> HttpResponse:
+def edit_category(request: Request, code: str = "") -> HttpResponse:
     """Show and save the form that creates a category or rewords one from today on."""
     now = timezone.now()
     row = Category.objects.filter(code=code).order_by("-starts_on").first() if code else None
@@ -138,7 +141,7 @@ def edit(request: Request, code: str = "") -> HttpResponse:
         messages.success(request, _("已保存：%(name)s。今夜起按新的关键词提示。") % {"name": made.name})
 
     action = Action(
-        _("编辑类别：%(name)s") % {"name": categories.name(code)} if row else _("新增类别"),
+        _("编辑类别：%(name)s") % {"name": categories.get_category_name(code)} if row else _("新增类别"),
         save,
         partial(kind, initial=initial),
         note=_("从今天起生效，以前受理的事项类别不变。"),

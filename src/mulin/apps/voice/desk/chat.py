@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import intake, photos
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.desk.intake import own_communities
+from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
@@ -43,7 +43,7 @@ TITLE = gettext_lazy("粘贴群聊")
 
 
 @dataclass
-class Row:
+class ChatMessageRow:
     """A pasted chat message with its form fields; `recorded_as` is its voice number from an earlier paste."""
 
     message: ChatMessage
@@ -69,12 +69,12 @@ class ChatForm(PasteForm):
         label=gettext_lazy("截图"),
         help_text=gettext_lazy("附在这次登记的每一条上。请先裁掉别人的话。"),
         required=False,
-        most=photos.MOST,
+        most=photos.MAX_PHOTOS,
     )
 
     def __init__(self, *args: Any, viewer: Viewer, now: datetime, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = own_communities(viewer)  # type: ignore[attr-defined]
+        self.fields["community"].queryset = list_recordable_communities(viewer)  # type: ignore[attr-defined]
         self.fields["text"].label = _("群里的消息")
         self.fields["text"].help_text = _("在微信里多选、复制，整段贴进来。下一步勾出哪几条是诉求，其余的不保存。")
         said = parse_chat_messages(self.pasted, to_local_time(now))
@@ -86,7 +86,7 @@ class ChatForm(PasteForm):
         earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
         numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
         self.rows = [
-            Row(message, key, match.candidates, {}, numbers.get(key, ""))
+            ChatMessageRow(message, key, match.candidates, {}, numbers.get(key, ""))
             for message, key, match in zip(said, keys, matches, strict=True)
         ]
         for at, row in enumerate(self.rows):
@@ -95,7 +95,7 @@ class ChatForm(PasteForm):
                 row.fields[name] = self[f"{name}{at}"]
 
     @staticmethod
-    def _build_fields(row: Row, above: Row | None) -> Iterator[tuple[str, forms.Field]]:
+    def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
         message = row.message
         yield "take", forms.BooleanField(label=_("登记为诉求"), required=False)
         if above and above.message.name == message.name:
@@ -109,9 +109,9 @@ class ChatForm(PasteForm):
                 forms.ChoiceField(label=_("对应的居民"), choices=[("", _("只记群昵称")), *people], required=False),
             )
 
-    def list_reports(self) -> list[list[Row]]:
+    def list_reports(self) -> list[list[ChatMessageRow]]:
         """Return the ticked messages in groups, each with the following messages that were joined to it."""
-        groups: list[list[Row]] = []
+        groups: list[list[ChatMessageRow]] = []
         for row in self.rows:
             if self.get_value(row, "join"):
                 groups[-1].append(row)
@@ -119,7 +119,7 @@ class ChatForm(PasteForm):
                 groups.append([row])
         return [rows for rows in groups if any(self.get_value(row, "take") for row in rows)]
 
-    def get_value(self, row: Row, name: str) -> Any:
+    def get_value(self, row: ChatMessageRow, name: str) -> Any:
         """Return what was entered in one field of a message."""
         return self.cleaned_data[row.fields[name].name] if name in row.fields else None
 
@@ -128,12 +128,12 @@ def _record_reports(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
     """Record all ticked chat messages as voices, or none, and return their numbers."""
     data, numbers, reports = form.cleaned_data, [], form.list_reports()
     require(reports, _("还没有勾选。请勾出要登记的消息。"))
-    screenshots = photos.sent(data)
+    screenshots = photos.read_uploaded_photos(data)
     with write_to_register(by=by, now=now):
         for at, rows in enumerate(reports):
             first = rows[0]
             person = next((one for one in first.candidates if str(one.uuid) == form.get_value(first, "person")), None)
-            slip = intake.record(
+            slip = intake.record_voice(
                 by=by,
                 now=now,
                 words="\n".join(row.message.words for row in rows),

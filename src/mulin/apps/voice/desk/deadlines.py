@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from mulin.apps.voice.rules.clock import last_day
+from mulin.apps.voice.rules.clock import to_deadline_day
 from mulin.core.language import format_deadline
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, build_due_cell, build_hours_late_cell
@@ -15,8 +15,8 @@ def build_deadline_cell(end: datetime | None, now: datetime) -> Cell:
     """Build a list cell with the time left or overdue, and the deadline's date or time below it."""
     if end is None:
         return Cell()
-    cell = replace(build_due_cell(last_day(end), to_local_date(now)), note=format_deadline(end))
-    if now < end or last_day(end) < to_local_date(now):
+    cell = replace(build_due_cell(to_deadline_day(end), to_local_date(now)), note=format_deadline(end))
+    if now < end or to_deadline_day(end) < to_local_date(now):
         return cell
     late = build_hours_late_cell(end, now)
     return replace(cell, text=late.text, style=late.style)

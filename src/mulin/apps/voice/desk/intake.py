@@ -16,16 +16,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import intake, slips
-from mulin.apps.voice.actions.mistaken import retype
-from mulin.apps.voice.actions.slips import Slip
-from mulin.apps.voice.actions.whereabouts import written
-from mulin.apps.voice.desk.who_spoke import Unclear, who_spoke
-from mulin.apps.voice.forms import LineForm
+from mulin.apps.voice.actions.mistaken import replace_mistyped_voice
+from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.whereabouts import parse_problem_location
+from mulin.apps.voice.desk.who_spoke import Unclear, identify_speaker
+from mulin.apps.voice.forms import IntakeForm
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.paper import named_on_slips, slip_link, slips_pdf
+from mulin.apps.voice.paper import build_receipt_disclosure, build_receipt_url, render_receipts_pdf
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import READ, alike
-from mulin.apps.voice.queries.sheets import door_of, round_of, subjects
+from mulin.apps.voice.queries.alike import MAX_TYPED_CHARACTERS, find_similar_items
+from mulin.apps.voice.queries.sheets import format_receipt_address, get_receipt_subjects, sort_for_delivery
 from mulin.core import gate
 from mulin.core.exports import render_printout
 from mulin.core.fields import TokenForm
@@ -44,34 +44,34 @@ from mulin.core.workbench.action_pages import get_requested_action
 ROWS = 50
 
 
-def own_communities(viewer: Viewer) -> Any:
+def list_recordable_communities(viewer: Viewer) -> Any:
     """Return the communities in which the viewer may record voices."""
     return list_communities().filter(viewer.build_scope_filter("voice.record", "path"))
 
 
-def _heard(form: LineForm, now: datetime) -> datetime:
+def _compute_heard_time(form: IntakeForm, now: datetime) -> datetime:
     day = form.cleaned_data["heard_on"]
     return now if day == to_local_date(now) else datetime.combine(day, time(12), tzinfo=ZONE)
 
 
-def _typed_wrong(viewer: Viewer, number: str) -> Voice | None:
+def _find_voice_to_retype(viewer: Viewer, number: str) -> Voice | None:
     """Return the voice with this number if the viewer recorded it and it is no hotline ticket."""
     rows = Voice.objects.filter(recorded_by=viewer.ref, ticket="")
     rows = rows.select_related("thread", "words", "place", "spot", "speaker", "speaker_group")
     return rows.filter(thread__number=number.replace("\x00", "")).first() if number else None
 
 
-def _door_of(voice: Voice) -> str:
+def _format_voice_door(voice: Voice) -> str:
     return "" if voice.place_path == get_community_path(voice.place_path) else voice.place.title
 
 
-def _as_typed(voice: Voice) -> dict[str, Any]:
+def _build_retype_initial(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
     return {
         "community": get_community_path(voice.place_path),
         "heard_on": to_local_date(voice.heard_at),
         "channel": voice.channel,
-        "door": _door_of(voice),
+        "door": _format_voice_door(voice),
         "name": getattr(voice.spoken_by or voice.speaker or voice.speaker_group, "name", voice.speaker_name),
         "for_whom": voice.speaker.name if voice.spoken_by and voice.speaker else "",
         "words": voice.words.text,
@@ -93,8 +93,8 @@ def _prefill_speaker(request: Request) -> dict[str, Any]:
     return {"community": home, "door": door_title, "name": person.name, "person": str(person.uuid)}
 
 
-def save(
-    form: LineForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, *, wrong: Voice | None = None
+def save_intake_form(
+    form: IntakeForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, *, wrong: Voice | None = None
 ) -> Voice | None:
     """Record a voice from the intake form, replacing `wrong` if given; return None if the form shows a refusal.
 
@@ -106,23 +106,23 @@ def save(
     data = form.cleaned_data
     place: Place = data["community"]
     with refusal_as_form_error(form, "door") as tried:
-        if wrong and _door_of(wrong) == data["door"] and wrong.place_path.startswith(place.path):
+        if wrong and _format_voice_door(wrong) == data["door"] and wrong.place_path.startswith(place.path):
             place = wrong.place
         elif data["door"].strip():
             place = get_or_create_door(community=place, text=data["door"], by=viewer, now=now)
     if tried.refusal:
         return None
 
-    def record() -> Slip:
-        return intake.record(
+    def record() -> Receipt:
+        return intake.record_voice(
             by=viewer,
             now=now,
             words=data["words"],
             channel=data.get("channel", Channel.PAPER),
             place=place,
-            speaker=who_spoke(form, place, viewer, now),
-            where=written(data["where"], home=place, at_home=data["at_home"]),
-            heard_at=_heard(form, now),
+            speaker=identify_speaker(form, place, viewer, now),
+            where=parse_problem_location(data["where"], home=place, at_home=data["at_home"]),
+            heard_at=_compute_heard_time(form, now),
             words_public=data.get("words_public") == "yes",
             with_slip=False,
             stack=stack,
@@ -130,23 +130,25 @@ def save(
         )
 
     with refusal_as_form_error(form, "words"):
-        slip = retype(number=wrong.thread.number, record=record, by=viewer, now=now) if wrong else record()
+        slip = (
+            replace_mistyped_voice(number=wrong.thread.number, record=record, by=viewer, now=now) if wrong else record()
+        )
         return slip.voice
     return None
 
 
-def _first_path(viewer: Viewer) -> str:
+def _get_default_community_path(viewer: Viewer) -> str:
     return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
 
 
-def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
+def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     viewer = request.viewer
-    mine = own_communities(viewer)
+    mine = list_recordable_communities(viewer)
     now = timezone.now()
     rows = (
-        voices.stack_of(viewer, stack)
+        voices.list_batch_voices(viewer, stack)
         if stack
-        else voices.typed(viewer)
+        else voices.list_voices_typed_by(viewer)
         .filter(stack__isnull=True, recorded_at__gte=datetime.combine(to_local_date(now), time(), ZONE))
         .select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by")
         .order_by("-pk")
@@ -155,19 +157,19 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     shown = pages.get_page(request.GET.get("page"))
     last = shown[0] if shown.number == 1 and pages.count else rows.first()
     sticky = {
-        "community": get_community_path(last.place_path) if last else _first_path(viewer),
+        "community": get_community_path(last.place_path) if last else _get_default_community_path(viewer),
         "heard_on": to_local_date(last.heard_at) if last else to_local_date(now),
         "channel": last.channel if last else (Channel.PAPER if stack else Channel.COUNTER),
     }
     sticky |= _prefill_speaker(request)
-    wrong = _typed_wrong(viewer, request.GET.get("anew", ""))
-    form = LineForm(request.POST or None, communities=mine, initial=_as_typed(wrong) if wrong else sticky)
+    wrong = _find_voice_to_retype(viewer, request.GET.get("anew", ""))
+    form = IntakeForm(request.POST or None, communities=mine, initial=_build_retype_initial(wrong) if wrong else sticky)
     status = 200
     if request.method == "POST":
         status = 422
         if form.is_valid():
             try:
-                voice = save(form, viewer, stack, now, wrong=wrong)
+                voice = save_intake_form(form, viewer, stack, now, wrong=wrong)
             except Unclear:
                 voice = None
             if voice is not None:
@@ -178,7 +180,9 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
         form.focus_first_error()
     asked = last if last and not wrong and last.state == Voice.State.WAITING and not last.words.shredded_at else None
     near = (
-        alike(asked.words.text, viewer=viewer, path=asked.place_path, now=now, without=asked.thread.number, most=3)
+        find_similar_items(
+            asked.words.text, viewer=viewer, path=asked.place_path, now=now, without=asked.thread.number, most=3
+        )
         if asked
         else []
     )
@@ -190,21 +194,21 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
         "page": shown,
         "stack": stack,
         "wrong": wrong,
-        "to_print": voices.without_slip(rows),
+        "to_print": voices.list_numbers_without_receipt(rows),
         "print_form": TokenForm(),
-        "open_stacks": voices.open_stacks(viewer) if stack is None and not near else [],
+        "open_stacks": voices.list_unprinted_batches(viewer) if stack is None and not near else [],
     }
     return render(request, "voice/line.html", context, status=status)
 
 
 @declare_page_access(verb="voice.record", post=True)
-def line(request: Request) -> HttpResponse:
+def show_counter_intake(request: Request) -> HttpResponse:
     """Show and process the form for recording voices one at a time at the counter."""
-    return _line(request, None)
+    return _serve_intake_form(request, None)
 
 
 @declare_page_access(verb="voice.record", post=True)
-def new_stack(request: Request) -> HttpResponse:
+def start_intake_batch(request: Request) -> HttpResponse:
     """Redirect to a new, empty batch for typing in paper notes."""
     if request.method == "POST":
         return redirect("voice:stack", stack=uuid.uuid4())
@@ -212,9 +216,13 @@ def new_stack(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def stack(request: Request, stack: uuid.UUID) -> HttpResponse:
+def show_intake_batch(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Show and process the intake form for a batch of paper notes, or reprint the batch's receipts."""
-    return _serve_reprint(request, stack) if get_requested_action(request) == "reprint" else _line(request, stack)
+    return (
+        _serve_reprint(request, stack)
+        if get_requested_action(request) == "reprint"
+        else _serve_intake_form(request, stack)
+    )
 
 
 class ReprintForm(TokenForm):
@@ -225,19 +233,21 @@ class ReprintForm(TokenForm):
 
 def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Reprint all receipts of a batch, which invalidates those printed before."""
-    rows = voices.stack_of(request.viewer, stack).order_by("pk")
-    numbers = list(rows.values_list("thread__number", flat=True)[: voices.A_RUN])
+    rows = voices.list_batch_voices(request.viewer, stack).order_by("pk")
+    numbers = list(rows.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE])
     if not numbers:
         raise Http404
 
     def run(form: ReprintForm) -> HttpResponse:
-        wanted, key = round_of(numbers, named_only=form.cleaned_data["named_only"]), form.cleaned_data["key"]
+        wanted, key = sort_for_delivery(numbers, named_only=form.cleaned_data["named_only"]), form.cleaned_data["key"]
         if not wanted:
             raise Refusal(_("这几张都是匿名的，没有要印的。"))
-        made = slips.print_slips(numbers=wanted, by=request.viewer, now=timezone.now(), key=key, reason=_("补发"))
+        made = slips.issue_receipts_for_printing(
+            numbers=wanted, by=request.viewer, now=timezone.now(), key=key, reason=_("补发")
+        )
         if not made:
             raise Http404
-        return slips_pdf(request, made, "a5")
+        return render_receipts_pdf(request, made, "a5")
 
     note = _("已经发到居民手里的回执也都不能用了，要一张一张换。不能撤回。")
     action = Action(_("整叠重印（先前印的作废）"), run, ReprintForm, note=note, success="")
@@ -245,7 +255,7 @@ def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def print_run(request: Request) -> HttpResponse:
+def print_voice_receipts(request: Request) -> HttpResponse:
     """Issue and print receipts for a batch or for the given numbers; only a POST creates the secrets."""
     viewer = request.viewer
     if request.method != "POST":
@@ -256,16 +266,18 @@ def print_run(request: Request) -> HttpResponse:
             wanted = uuid.UUID(request.POST["stack"])
         except ValueError as bad:
             raise Http404 from bad
-        rows = voices.stack_of(viewer, wanted).order_by("pk")
+        rows = voices.list_batch_voices(viewer, wanted).order_by("pk")
         numbers = [voice.thread.number for voice in rows]
     if not numbers:
         raise Http404
     named_only = "named_only" in request.POST
-    numbers = round_of((number.replace("\x00", "") for number in numbers[: voices.A_RUN]), named_only=named_only)
+    numbers = sort_for_delivery(
+        (number.replace("\x00", "") for number in numbers[: voices.MAX_BATCH_SIZE]), named_only=named_only
+    )
     if named_only and not numbers:
         messages.info(request, _("这几张都是匿名的，没有要印的。"))
         return redirect("voice:intake")
-    made = slips.print_slips(
+    made = slips.issue_receipts_for_printing(
         numbers=numbers,
         by=viewer,
         now=timezone.now(),
@@ -276,23 +288,31 @@ def print_run(request: Request) -> HttpResponse:
         raise Http404
     width = request.POST.get("paper", "a5")
     if request.POST.get("as") == "pdf":
-        return slips_pdf(request, made, width)
-    about = subjects([slip.voice for slip in made])
+        return render_receipts_pdf(request, made, width)
+    about = get_receipt_subjects([slip.voice for slip in made])
     shown = [
-        (slip, slip_link(request, slip.voice.thread.number), door_of(slip.voice), about[slip.voice.pk]) for slip in made
+        (
+            slip,
+            build_receipt_url(request, slip.voice.thread.number),
+            format_receipt_address(slip.voice),
+            about[slip.voice.pk],
+        )
+        for slip in made
     ]
     return render_printout(
         request,
         "voice/slips.html",
         {"slips": shown, "paper": width, "post": request.POST},
-        discloses=named_on_slips(made),
+        discloses=build_receipt_disclosure(made),
     )
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def typing(request: Request) -> HttpResponse:
+def show_similar_while_typing(request: Request) -> HttpResponse:
     """Render the intake page's fragment of items similar to the text being typed, which is not stored."""
     viewer = request.viewer
     path = request.POST.get("community", "")
-    found = alike(request.POST.get("words", "")[:READ], viewer=viewer, path=path, now=timezone.now(), most=3)
+    found = find_similar_items(
+        request.POST.get("words", "")[:MAX_TYPED_CHARACTERS], viewer=viewer, path=path, now=timezone.now(), most=3
+    )
     return render(request, "voice/alike_typing.html", {"alike": found, "public": False})

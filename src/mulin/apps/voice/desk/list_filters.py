@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries import matter_filters as conditions
-from mulin.apps.voice.queries.matters import Filters, matters, search_matters
+from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters, search_matters
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request
 from mulin.core.places import list_filters
@@ -32,7 +32,7 @@ class CompletionFilter(DateFilter):
 
     def filter_rows(self, rows: Any, values: dict[str, Any]) -> Rows:
         """Keep the matters completed within the chosen dates."""
-        found: Rows = rows.filter(conditions.completed_between(values[self.first], values[self.last]))
+        found: Rows = rows.filter(conditions.match_completed_between(values[self.first], values[self.last]))
         return found
 
 
@@ -63,7 +63,7 @@ def build_state_filter(request: Request, match: Callable[[str], Q]) -> ChoiceFil
 def build_category_filter(request: Request) -> ChoiceFilter:
     """Build a filter offering today's categories and any ended one named in the URL."""
     asked = request.GET.getlist("category")
-    known = [(code, row.title) for code, row in categories.known().items() if row.now or code in asked]
+    known = [(code, row.title) for code, row in categories.get_all_categories().items() if row.now or code in asked]
     return ChoiceFilter("category", _("类别"), known)
 
 
@@ -72,15 +72,15 @@ def build_search_filter() -> SearchFilter:
     return SearchFilter(_("标题或编号"), apply=search_matters, storable=True)
 
 
-def _asks_for_running(request: Request) -> bool:
+def _is_filtered_to_running(request: Request) -> bool:
     states = set(request.GET.getlist("state"))
     return bool(states) and not states & {"judging", "solved", "explained", "unjudged", "unsolved", "closed", ""}
 
 
 def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
     """Return the matters of the viewer's places: by deadline if filtered to running ones, else newest first."""
-    viewer, running = request.viewer, _asks_for_running(request)
-    rows = matters(viewer, Filters(), now=now).filter(viewer.build_scope_filter("voice.read"))
+    viewer, running = request.viewer, _is_filtered_to_running(request)
+    rows = list_visible_matters(viewer, MatterFilters(), now=now).filter(viewer.build_scope_filter("voice.read"))
     return rows.order_by(F("due_at").asc(nulls_last=True), "-pk") if running else rows
 
 
@@ -88,20 +88,20 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
     """Build the filters of the staff list of matters; end-date filters are left out for running matters."""
     viewer = request.viewer
     sources = [(conditions.HOTLINE, _("热线工单")), *((one.value, str(one.label)) for one in Channel)]
-    flagged = build_any_choice_filter(lambda flag: conditions.match_flag(flag, viewer, now))
+    flagged = build_any_choice_filter(lambda flag: conditions.match_matter_flag(flag, viewer, now))
     ends = [
         CompletionFilter(_("办结日期"), "", first="done_from", last="done_to"),
         DateFilter(_("结案日期"), "closed_at__date", first="closed_from", last="closed_to"),
     ]
     return [
         build_search_filter(),
-        build_state_filter(request, lambda state: conditions.match_state(state, now)),
+        build_state_filter(request, lambda state: conditions.match_matter_state(state, now)),
         ChoiceFilter("flag", _("标记"), conditions.FLAGS.items(), apply=flagged),
         ChoiceFilter("unit", _("承办单位"), _list_units(request), lookup="holder__uuid"),
         build_category_filter(request),
-        ChoiceFilter("source", _("来源"), sources, apply=build_any_choice_filter(conditions.match_source)),
+        ChoiceFilter("source", _("来源"), sources, apply=build_any_choice_filter(conditions.match_matter_source)),
         build_place_filter(request),
         (grids or GridListing(request, "voice.read")).build_filter(),
         DateFilter(_("受理日期"), "opened_at__date"),
-        *(one for one in ends if not _asks_for_running(request) or {one.first, one.last} & set(request.GET)),
+        *(one for one in ends if not _is_filtered_to_running(request) or {one.first, one.last} & set(request.GET)),
     ]

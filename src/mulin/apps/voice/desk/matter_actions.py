@@ -14,15 +14,15 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import answering, categories, clocks, joining, matters, urging
-from mulin.apps.voice.actions.photos import sent
+from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk import matter_forms, relaying
-from mulin.apps.voice.desk.relaying import heard
-from mulin.apps.voice.desk.sentences import with_sentences
+from mulin.apps.voice.desk.relaying import read_relayed_answer
+from mulin.apps.voice.desk.sentences import with_saved_replies
 from mulin.apps.voice.forms import build_words_form, working
-from mulin.apps.voice.forms.urging import EndForm, UrgeForm, WatchForm
+from mulin.apps.voice.forms.urging import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.matters import by_number
-from mulin.apps.voice.rules.accepting import HANDING
+from mulin.apps.voice.queries.matters import find_matter_by_number
+from mulin.apps.voice.rules.accepting import HANDOVER_PHASES
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import ANSWERING
 from mulin.core import gate
@@ -32,8 +32,14 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import Action
 
-WORDY = ("reply", "report", "decline", "explain")  # saved replies are offered for these
-DATING = ("promise", "plan", "propose", "agree", "pause")  # these set a day that a hotline's deadline overrules
+ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved replies are offered for these
+DATE_SETTING_ACTIONS = (
+    "promise",
+    "plan",
+    "propose",
+    "agree",
+    "pause",
+)  # these set a day that a hotline's deadline overrules
 FREQUENT = ("urge", "reply", "ask", "report", "propose", "handover", "decline")
 Actions = dict[str, Action]
 
@@ -72,11 +78,11 @@ class MatterActions:
 
         def run(form: Any) -> str:
             action.run(form)
-            standing = by_number(self.call["number"])
+            standing = find_matter_by_number(self.call["number"])
             return "" if standing and gate.has_permission(self.viewer, "work", standing) else reverse("voice:unit")
 
         limit, note = self.matter.ticket_due_at, action.note
-        if limit and name in DATING:
+        if limit and name in DATE_SETTING_ACTIONS:
             note = (
                 _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": format_deadline(limit)} + f" {note}"
             )
@@ -85,10 +91,10 @@ class MatterActions:
             note=note,
             frequent=name in FREQUENT,
             run=run,
-            form=lambda *data: relaying.ask(action.form(*data), name, self.matter, self.viewer),
+            form=lambda *data: relaying.add_relay_fields(action.form(*data), name, self.matter, self.viewer),
             success=action.success and _("已保存：%(what)s") % {"what": action.label},
         )
-        return with_sentences(self.request, done) if name in WORDY else done
+        return with_saved_replies(self.request, done) if name in ACTIONS_WITH_SAVED_REPLIES else done
 
     def _bind_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
         """Return a callback that calls an action with all of a form's fields as keywords."""
@@ -101,35 +107,39 @@ class MatterActions:
 
         def run(form: Any) -> object:
             data = form.cleaned_data
-            told = {"told": heard(data)} if relayed else {}
+            told = {"told": read_relayed_answer(data)} if relayed else {}
             return action(**self.call, **{name: data[name] for name in names}, **told)
 
         return run
 
     def _build_supervision_actions(self) -> Actions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
-        follow, watch = partial(Action, group=_("跟进")), self._bind_all_fields(urging.watch)
+        follow, watch = partial(Action, group=_("跟进")), self._bind_all_fields(urging.supervise_matter)
         public = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
             "urge": follow(
                 _("催办"),
-                self._bind_all_fields(urging.urge),
+                self._bind_all_fields(urging.urge_matter_holder),
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
                 note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
             ),
-            "watch": follow(_("督办"), watch, WatchForm, offered=live and not watched, icon="eye", note=public),
-            "look": follow(_("继续督办"), watch, WatchForm, offered=live and watched, icon="eye", note=public),
+            "watch": follow(_("督办"), watch, SuperviseForm, offered=live and not watched, icon="eye", note=public),
+            "look": follow(_("继续督办"), watch, SuperviseForm, offered=live and watched, icon="eye", note=public),
             "unwatch": follow(
-                _("结束督办"), self._bind_all_fields(urging.end_watch), EndForm, offered=watched, icon="eye-off"
+                _("结束督办"),
+                self._bind_all_fields(urging.end_matter_supervision),
+                EndSupervisionForm,
+                offered=watched,
+                icon="eye-off",
             ),
         }
 
     def _build_reply_actions(self) -> Actions:
         reply = Action(
             _("答复反映人"),
-            self._bind_fields(answering.reply, "text", "key"),
+            self._bind_fields(answering.reply_to_evaluation, "text", "key"),
             build_words_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
@@ -143,12 +153,14 @@ class MatterActions:
         steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, urging.STEER, matter)
 
         def review(form: Any) -> None:
-            matters.agree_date(**self.call, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"})
+            matters.decide_extension_request(
+                **self.call, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
+            )
 
         return {
             "ask": follow(
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
-                self._bind_all_fields(matters.ask),
+                self._bind_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_assign_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
@@ -167,7 +179,7 @@ class MatterActions:
             ),
             "pause": follow(
                 _("挂起（暂停计时）"),
-                self._bind_all_fields(clocks.pause),
+                self._bind_all_fields(clocks.pause_matter_clock),
                 working.PauseForm,
                 offered=matter.phase in ANSWERING and matter.paused_until is None and not self.holds,
                 note=_("理由和日期公开，到期自动恢复计时。"),
@@ -176,7 +188,7 @@ class MatterActions:
             ),
             "resume": follow(
                 _("恢复计时"),
-                self._bind_all_fields(clocks.resume),
+                self._bind_all_fields(clocks.resume_matter_clock),
                 offered=matter.paused_until is not None,
                 note=_("办理时限只顺延已经挂起的天数。"),
                 icon="clock",
@@ -185,7 +197,7 @@ class MatterActions:
 
     def _undo_acceptance(self, _form: Any) -> None:
         with refusal_as_message(self.request):
-            told = answering.take_back(**self.call)
+            told = answering.undo_acceptance(**self.call)
             said = _("撤回了。已经听说的人，会再告诉一声。") if told else _("撤回了，还没有通知过反映的人。")
             messages.success(self.request, said)
 
@@ -194,12 +206,14 @@ class MatterActions:
 
         def promise(form: Any) -> None:
             data = form.cleaned_data
-            answering.promise(**self.call, what=data["text"], due=data["due"], key=data["key"], told=heard(data))
+            answering.make_commitment(
+                **self.call, what=data["text"], due=data["due"], key=data["key"], told=read_relayed_answer(data)
+            )
 
         return {
             "accept": answer(
                 _("签收"),
-                self._bind_fields(answering.accept, relayed=True),
+                self._bind_fields(answering.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
                 note=_("签收后公开记在这家单位名下，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
                 icon="check",
@@ -215,7 +229,7 @@ class MatterActions:
             ),
             "call": Action(
                 _("请社区联系反映人"),
-                self._bind_fields(answering.want_call, "text", "key"),
+                self._bind_fields(answering.request_call_to_speaker, "text", "key"),
                 build_words_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
                 offered=matter.phase in LIVE,
                 note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
@@ -229,20 +243,20 @@ class MatterActions:
 
         def read_proof(form: Any) -> dict[str, Any]:
             data = form.cleaned_data
-            return {"text": data["text"], "photos": sent(data), "key": data["key"], **self.call}
+            return {"text": data["text"], "photos": read_uploaded_photos(data), "key": data["key"], **self.call}
 
         return {
             "report": answer(
                 _("反馈进展"),
-                lambda form: answering.report(**read_proof(form)),
-                working.ReportForm,
+                lambda form: answering.report_matter_progress(**read_proof(form)),
+                working.ProgressForm,
                 offered=matter.phase in {*ANSWERING, Phase.MEETING},
                 note=_("文字和照片公开，照片里的地点和相机信息会去掉。"),
                 icon="pencil-line",
             ),
             "deliver": answer(
                 _("办结"),
-                lambda form: answering.deliver(
+                lambda form: answering.deliver_commitment(
                     commitment=uuid.UUID(form.cleaned_data["commitment"]),
                     without_photo=form.cleaned_data["without_photo"],
                     **read_proof(form),
@@ -254,7 +268,7 @@ class MatterActions:
             ),
             "propose": answer(
                 _("申请延期"),
-                self._bind_all_fields(answering.propose_date),
+                self._bind_all_fields(answering.propose_commitment_date),
                 partial(matter_forms.build_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
@@ -267,7 +281,7 @@ class MatterActions:
         return {
             "plan": answer(
                 _("列入计划"),
-                self._bind_fields(answering.plan, "text", "due", "key", relayed=True),
+                self._bind_fields(answering.set_next_milestone, "text", "due", "key", relayed=True),
                 partial(matter_forms.build_plan_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED},
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
@@ -275,16 +289,16 @@ class MatterActions:
             ),
             "handover": answer(
                 _("转派"),
-                self._bind_all_fields(answering.hand_over),
+                self._bind_all_fields(answering.propose_handover),
                 partial(matter_forms.build_handover_form, matter),
-                offered=matter.phase in HANDING and matter.handover == "",
+                offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
                 icon="send",
             ),
             "decline": answer(
                 _("退单"),
-                lambda form: answering.decline(
-                    **self.call, reason=form.cleaned_data["text"], told=heard(form.cleaned_data)
+                lambda form: answering.decline_matter(
+                    **self.call, reason=form.cleaned_data["text"], told=read_relayed_answer(form.cleaned_data)
                 ),
                 build_words_form(_("退单理由（公开）")),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
@@ -293,7 +307,7 @@ class MatterActions:
             ),
             "explain": answer(
                 _("无法办理"),
-                self._bind_fields(answering.explain, "text", "ground"),
+                self._bind_fields(answering.explain_cannot_be_done, "text", "ground"),
                 working.ExplainForm,
                 offered=matter.phase in ANSWERING,
                 note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
@@ -311,7 +325,7 @@ class MatterActions:
         return Action(
             _("答复转派"),
             take,
-            working.TakeForm,
+            working.AnswerHandoverForm,
             offered=gate.has_permission(self.viewer, "take", self.matter) and not own_offer,
             note=_("签收后由这家单位负责，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
             icon="check",
@@ -323,18 +337,18 @@ class MatterActions:
         merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
 
         def merge(form: Any) -> None:
-            joining.merge(
+            joining.merge_matters(
                 **self.call, into=parse_register_number(form.cleaned_data["number"]), reason=form.cleaned_data["reason"]
             )
 
         def unlink(form: Any) -> None:
             voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
-            joining.unlink(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
+            joining.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
 
         return {
             "edit": tidy(
                 _("编辑标题和说明"),
-                self._bind_all_fields(matters.edit),
+                self._bind_all_fields(matters.edit_matter_text),
                 partial(matter_forms.build_edit_form, matter),
                 offered=not merged,
                 note=_("这些内容公开，不要写姓名、门牌和电话。"),
@@ -343,7 +357,7 @@ class MatterActions:
             ),
             "category": tidy(
                 _("修改类别"),
-                self._bind_all_fields(categories.recategorise),
+                self._bind_all_fields(categories.recategorise_matter),
                 partial(working.RecategoriseForm, initial={"category": matter.category}),
                 offered=not merged,
                 icon="layers",
@@ -357,11 +371,15 @@ class MatterActions:
                 icon="merge",
             ),
             "unmerge": tidy(
-                _("取消合并"), self._bind_all_fields(joining.unmerge), working.WhyForm, offered=merged, icon="split"
+                _("取消合并"),
+                self._bind_all_fields(joining.unmerge_matter),
+                working.PublicReasonForm,
+                offered=merged,
+                icon="split",
             ),
             "split": tidy(
                 _("拆分"),
-                self._bind_all_fields(joining.split),
+                self._bind_all_fields(joining.split_matter),
                 partial(matter_forms.build_split_form, matter),
                 offered=matter.voice_count > 1 and not merged,
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),

@@ -14,8 +14,8 @@ from django.utils.translation import pgettext
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.matter_filters import HOTLINE, match_source
-from mulin.apps.voice.queries.step import get_status
+from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_source
+from mulin.apps.voice.queries.step import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.core.language import format_deadline
 from mulin.core.places.queries import get_community_title
@@ -23,14 +23,14 @@ from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.workbench import Cell, Column
 
 
-def with_list_columns(rows: QuerySet[Matter]) -> QuerySet[Matter]:
+def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     """Annotate a queryset of matters with the values that the list columns show and sort by."""
     progress = Case(*(When(phase=phase, then=n) for n, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
-    return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_source(HOTLINE))
+    return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_matter_source(HOTLINE))
 
 
-def list_tags(matter: Matter) -> Iterator[tuple[str, str]]:
+def list_matter_tags(matter: Matter) -> Iterator[tuple[str, str]]:
     """Yield a label and colour for each special condition of a matter, such as reopened or paused."""
     if matter.round > 1 and matter.phase in LIVE:
         yield _("未解决重办"), "warm"
@@ -44,18 +44,18 @@ def list_tags(matter: Matter) -> Iterator[tuple[str, str]]:
         yield _("%(n)s 人反映") % {"n": matter.speaker_count}, ""
 
 
-def _build_status(matter: Matter) -> Cell:
-    status = get_status(matter.phase, matter.outcome)
+def _build_status_cell(matter: Matter) -> Cell:
+    status = get_staff_status(matter.phase, matter.outcome)
     return Cell(status.label, style=status.style)
 
 
-def _build_source(matter: Any) -> Cell:
+def _build_source_cell(matter: Any) -> Cell:
     if matter.has_ticket:
         return Cell(_("热线工单"), style="tag tag--lake")
     return Cell(Channel(matter.channel).label if matter.channel else "")
 
 
-def _build_deadline(matter: Matter, now: datetime) -> Cell:
+def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
     """Build a matter's deadline cell; `promised_on` is the due date of a unit that owes only a part."""
     if matter.phase in JUDGING and matter.window_ends:
         return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
@@ -65,19 +65,19 @@ def _build_deadline(matter: Matter, now: datetime) -> Cell:
 
 
 def build_matter_columns(now: datetime, page: str = "voice:matter_desk", *, communities: bool = False) -> list[Column]:
-    """Return the columns for rows of `with_list_columns`; each row links to `page`."""
+    """Return the columns for rows of `annotate_matter_list`; each row links to `page`."""
 
     def build_title(matter: Matter) -> Cell:
         number = matter.thread.number
-        note = f"{number} · {categories.name(matter.category)}"
-        return Cell(matter.title, href=reverse(page, args=[number]), note=note, tags=tuple(list_tags(matter)))
+        note = f"{number} · {categories.get_category_name(matter.category)}"
+        return Cell(matter.title, href=reverse(page, args=[number]), note=note, tags=tuple(list_matter_tags(matter)))
 
     return [
         Column(pgettext("kind", "事项"), build_title, sort="title"),
-        Column(_("状态"), _build_status, sort="step"),
+        Column(_("状态"), _build_status_cell, sort="step"),
         Column(_("承办单位"), "holder__title", sort="holder__name"),
         Column(_("社区"), lambda matter: get_community_title(matter.place_path), sort="place_path", shown=communities),
-        Column(_("来源"), _build_source),
+        Column(_("来源"), _build_source_cell),
         Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
-        Column(_("办理时限"), lambda matter: _build_deadline(matter, now), sort="due"),
+        Column(_("办理时限"), lambda matter: _build_matter_deadline_cell(matter, now), sort="due"),
     ]

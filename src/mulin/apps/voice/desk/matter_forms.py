@@ -13,72 +13,72 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.forms import working
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import classes, routes
-from mulin.apps.voice.queries.alike import alike
-from mulin.apps.voice.queries.matters import commitments
-from mulin.apps.voice.queries.voices import splittable
-from mulin.apps.voice.rules.clock import last_day
+from mulin.apps.voice.queries.alike import find_similar_items
+from mulin.apps.voice.queries.matters import list_matter_commitments
+from mulin.apps.voice.queries.voices import list_splittable_voices
+from mulin.apps.voice.rules.clock import to_deadline_day
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.language import format_short_date
 
 
-def _list_open_promises(matter: Matter, wanted: Callable[[Commitment], bool] = bool) -> list[tuple[str, str]]:
+def _list_open_commitment_choices(matter: Matter, wanted: Callable[[Commitment], bool] = bool) -> list[tuple[str, str]]:
     """Return the current round's undelivered commitments, with their dates, as form choices."""
     return [
         (str(row.uuid), _("%(what)s（%(days)s）") % {"what": row.what, "days": row.staff_days})
-        for row in commitments(matter)
+        for row in list_matter_commitments(matter)
         if row.round == matter.round and not (row.delivered_at or row.dropped_at) and wanted(row)
     ]
 
 
-def _describe_rule(matter: Matter) -> str:
+def _describe_date_limit(matter: Matter) -> str:
     """Describe which due dates a unit may set without the community's approval."""
     if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
         late = _("已经过了办理时限 %(day)s：新的日子要社区同意，同意以前仍算逾期。")
-        return late % {"day": format_short_date(last_day(matter.due_at))}
-    days = classes.promise_days(matter)
+        return late % {"day": format_short_date(to_deadline_day(matter.due_at))}
+    days = classes.get_max_promise_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
         return _("从第一次说定日子那天算起，超过 %(days)s 天的，或者同一件事往后推的，要社区同意。") % {"days": days}
     last = format_short_date(timezone.localdate() + timedelta(days=days))
     return _("比%(day)s更晚的日子，要社区同意；同意以前，按%(day)s算。") % {"day": last}
 
 
-def _list_splittable(matter: Matter) -> list[tuple[str, str]]:
-    rows = splittable(matter)
+def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
+    rows = list_splittable_voices(matter)
     return [(row.thread.number, f"{row.thread.number} · {row.place.title} · {row.words.text[:40]}") for row in rows]
 
 
 def build_promise_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form in which a unit commits to a due date (承诺时限)."""
-    return working.PromiseForm(*sent, rule=_describe_rule(matter))
+    return working.PromiseForm(*sent, rule=_describe_date_limit(matter))
 
 
 def build_plan_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for marking a matter as planned (列入计划)."""
-    return working.PlanForm(*sent, rule=_describe_rule(matter))
+    return working.PlanForm(*sent, rule=_describe_date_limit(matter))
 
 
 def build_deliver_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for reporting a commitment as delivered (办结)."""
-    return working.DeliverForm(*sent, commitments=_list_open_promises(matter))
+    return working.DeliverForm(*sent, commitments=_list_open_commitment_choices(matter))
 
 
 def build_extension_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for requesting a deadline extension (申请延期)."""
-    return working.DateForm(*sent, commitments=_list_open_promises(matter))
+    return working.RescheduleForm(*sent, commitments=_list_open_commitment_choices(matter))
 
 
 def build_review_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for approving or refusing an extension (审核延期)."""
-    return working.AgreeForm(*sent, commitments=_list_open_promises(matter, lambda row: row.asks))
+    return working.ReviewExtensionForm(*sent, commitments=_list_open_commitment_choices(matter, lambda row: row.asks))
 
 
 def build_assign_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for assigning a matter (派单), suggesting the unit that the routes name."""
     units = list_units_for_place(matter.place_path)
-    found = routes.suggestions(matter.place_path, [matter.category], units=units, day=timezone.localdate())
-    return working.AskForm(*sent, units=units, suggested=found[matter.category])
+    found = routes.suggest_units(matter.place_path, [matter.category], units=units, day=timezone.localdate())
+    return working.AssignUnitForm(*sent, units=units, suggested=found[matter.category])
 
 
 def build_handover_form(matter: Matter, *sent: Any) -> forms.Form:
@@ -90,7 +90,7 @@ def build_handover_form(matter: Matter, *sent: Any) -> forms.Form:
 
 def build_edit_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for editing a matter's title and description."""
-    form = working.EditForm(*sent)
+    form = working.EditMatterForm(*sent)
     form.initial = {**vars(matter), "based_on": matter.version}
     return form
 
@@ -99,7 +99,11 @@ def build_merge_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the merge form (合并); it suggests similar matters for a new matter, otherwise a number is typed."""
     text, path, own = f"{matter.title} {matter.description}", matter.place_path, matter.thread.number
     new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
-    near = alike(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own, public=True) if new else []
+    near = (
+        find_similar_items(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own, public=True)
+        if new
+        else []
+    )
     choices = [(one.number, f"{one.number} · {one.row.title}") for one in near if isinstance(one.row, Matter)]
     form = working.MergeForm(*sent, near=choices)
     if matter.phase == Phase.PROMISED:
@@ -109,10 +113,13 @@ def build_merge_form(matter: Matter, *sent: Any) -> forms.Form:
 
 def build_unlink_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for unlinking one voice from a matter."""
-    return working.UnlinkForm(*sent, voices=_list_splittable(matter))
+    return working.UnlinkForm(*sent, voices=_list_splittable_voices(matter))
 
 
 def build_split_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for splitting voices off into a new matter (拆分)."""
-    initial, today = {"category": matter.category, "klass": matter.klass}, classes.choices(timezone.localdate())
-    return working.SplitForm(*sent, voices=_list_splittable(matter), classes=today, initial=initial)
+    initial, today = (
+        {"category": matter.category, "klass": matter.klass},
+        classes.list_response_class_choices(timezone.localdate()),
+    )
+    return working.SplitForm(*sent, voices=_list_splittable_voices(matter), classes=today, initial=initial)

@@ -15,18 +15,18 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import answering, joining, matters, urging
-from mulin.apps.voice.desk.bulk import build_bulk_action, print_list, read_numbers
+from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
 from mulin.apps.voice.desk.exporting import build_matter_export
 from mulin.apps.voice.desk.list_filters import build_matter_filters, list_staff_matters
-from mulin.apps.voice.desk.matter_columns import build_matter_columns, with_list_columns
-from mulin.apps.voice.desk.old_addresses import update_old_query
-from mulin.apps.voice.desk.sentences import with_sentences
+from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_columns
+from mulin.apps.voice.desk.old_addresses import translate_legacy_query
+from mulin.apps.voice.desk.sentences import with_saved_replies
 from mulin.apps.voice.forms import build_words_form
-from mulin.apps.voice.forms.ticked import AskAllForm, MergeAllForm
+from mulin.apps.voice.forms.ticked import BulkAssignForm, BulkMergeForm
 from mulin.apps.voice.forms.urging import UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import matter_filters as conditions
-from mulin.apps.voice.queries.step import get_status
+from mulin.apps.voice.queries.step import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
@@ -41,14 +41,14 @@ WEEKS = 12
 BAR_HEIGHT, BAR_STEP = 32, 11
 
 
-def _build_views(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListTab]:
-    running = conditions.match_state("running", now)
+def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListTab]:
+    running = conditions.match_matter_state("running", now)
     tabs = [
         (_("在办"), "?state=running", running),
-        (_("我经办的"), "?state=running&flag=mine", running & conditions.match_flag("mine", viewer, now)),
-        (_("逾期"), "?state=late", conditions.match_state("late", now)),
-        (_("热线工单"), "?state=running&source=hotline", running & conditions.match_source(conditions.HOTLINE)),
-        (_("已办结，待回访"), "?state=judging", conditions.match_state("judging", now)),
+        (_("我经办的"), "?state=running&flag=mine", running & conditions.match_matter_flag("mine", viewer, now)),
+        (_("逾期"), "?state=late", conditions.match_matter_state("late", now)),
+        (_("热线工单"), "?state=running&source=hotline", running & conditions.match_matter_source(conditions.HOTLINE)),
+        (_("已办结，待回访"), "?state=judging", conditions.match_matter_state("judging", now)),
     ]
     sums = {f"tab_{n}": Count("pk", filter=condition) for n, (_label, _href, condition) in enumerate(tabs)}
     counts = rows.filter(phase__in=[*LIVE, *JUDGING]).aggregate(**sums)
@@ -56,7 +56,7 @@ def _build_views(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[
     return [*counted, ListTab(_("已解决"), "?state=solved"), ListTab(_("全部"))]
 
 
-def _build_bulk(request: Request) -> dict[str, BulkAction]:
+def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     by = request.viewer
 
     def assign(rows: Sequence[Matter]) -> Action:
@@ -64,8 +64,10 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
             request,
             rows,
             _("派单"),
-            partial(AskAllForm, rows=rows),
-            lambda one, data, now: matters.ask(number=one, unit=data["unit"], message=data["message"], by=by, now=now),
+            partial(BulkAssignForm, rows=rows),
+            lambda one, data, now: matters.assign_matter_to_unit(
+                number=one, unit=data["unit"], message=data["message"], by=by, now=now
+            ),
             note=_("每一件都派给这家单位，办理时限不变。"),
         )
 
@@ -75,17 +77,19 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
             rows,
             _("催办"),
             UrgeForm,
-            lambda one, data, now: urging.urge(number=one, text=data["text"], due=data["due"], by=by, now=now),
+            lambda one, data, now: urging.urge_matter_holder(
+                number=one, text=data["text"], due=data["due"], by=by, now=now
+            ),
             note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
         )
 
     def merge_one(number: str, data: dict[str, Any], now: datetime) -> None:
         if number != data["into"]:
-            joining.merge(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
+            joining.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
 
     def merge(rows: Sequence[Matter]) -> Action:
         note = _("其余事项都并入保留的那一件，以后还能取消合并。")
-        return build_bulk_action(request, rows, _("合并"), partial(MergeAllForm, rows=rows), merge_one, note=note)
+        return build_bulk_action(request, rows, _("合并"), partial(BulkMergeForm, rows=rows), merge_one, note=note)
 
     def reply(rows: Sequence[Matter]) -> Action:
         action = build_bulk_action(
@@ -93,10 +97,10 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
             rows,
             _("批量答复"),
             build_words_form(_("答复内容（公开）")),
-            lambda one, data, now: answering.reply(number=one, text=data["text"], by=by, now=now),
+            lambda one, data, now: answering.reply_to_evaluation(number=one, text=data["text"], by=by, now=now),
             note=_("同一段答复以承办单位的名义写进每一件，大家都看得到，不能撤回。"),
         )
-        return with_sentences(request, action)
+        return with_saved_replies(request, action)
 
     offered = {
         "ask": ("matter.open", BulkAction(_("派单"), assign, icon="send")),
@@ -113,15 +117,15 @@ def _print_matters(rows: Sequence[Matter]) -> HttpResponse:
     lines = [
         [
             *(row.thread.number, row.title, row.where, row.holder.title),
-            *(str(get_status(row.phase, row.outcome).label), format_deadline(row.due_at)),
+            *(str(get_staff_status(row.phase, row.outcome).label), format_deadline(row.due_at)),
         ]
         for row in rows
     ]
-    return print_list(_("事项"), dict(zip(heads, (4, 6, 3, 4, 3, 3), strict=True)), rows, lines, NOBODY)
+    return render_ticked_rows_pdf(_("事项"), dict(zip(heads, (4, 6, 3, 4, 3, 3), strict=True)), rows, lines, NOBODY)
 
 
-def _build_trend(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
-    counts = conditions.count_by_week(rows, WEEKS, now)
+def _build_weekly_trend(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
+    counts = conditions.count_matters_by_week(rows, WEEKS, now)
     if not any(counts):
         return {}
     heights = [max(1, count * BAR_HEIGHT // max(counts)) for count in counts]
@@ -141,8 +145,8 @@ def _build_overdue_table(rows: QuerySet[Matter], now: datetime) -> list[object]:
     ]
     labels = (_("本月"), _("上月"), _("更早"), _("合计"))
     table: list[object] = []
-    for uuid, name, english, *counts in conditions.count_by_unit(
-        rows.filter(conditions.match_state("late", now)), spans
+    for uuid, name, english, *counts in conditions.count_matters_by_unit(
+        rows.filter(conditions.match_matter_state("late", now)), spans
     ):
         queries = [{"state": "late", "unit": uuid, "from": first, "to": last} for first, last in spans]
         links = [reverse("voice:desk", query={key: one for key, one in query.items() if one}) for query in queries]
@@ -151,13 +155,13 @@ def _build_overdue_table(rows: QuerySet[Matter], now: datetime) -> list[object]:
 
 
 @declare_page_access(verb="voice.read", post=True)
-def matter_list(request: Request) -> HttpResponse:
+def show_staff_matter_list(request: Request) -> HttpResponse:
     """Show the staff list of matters with its tabs, filters, bulk actions and export."""
-    update_old_query(request, {"number": "opened_at", "holder": "holder__name"})
+    translate_legacy_query(request, {"number": "opened_at", "holder": "holder__name"})
     viewer, now = request.viewer, timezone.now()
     visible = list_staff_matters(request, now)
-    rows = with_list_columns(visible)
-    ticked = rows.filter(thread__number__in=read_numbers(request))
+    rows = annotate_matter_list(visible)
+    ticked = rows.filter(thread__number__in=read_ticked_numbers(request))
     if request.GET.get("do") == "print":
         return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
     places = list(list_permitted_places(viewer, "voice.read")[:2])
@@ -167,15 +171,18 @@ def matter_list(request: Request) -> HttpResponse:
         subtitle=places[0].title if places else "",
         rows=rows,
         columns=[*columns[:4], grids.build_column(), *columns[4:]],
-        views=_build_views(visible, viewer, now),
+        views=_build_list_tabs(visible, viewer, now),
         filters=build_matter_filters(request, now, grids),
         key="thread__number",
         tick_name="n",
-        bulk=_build_bulk(request),
+        bulk=_build_bulk_actions(request),
         primary=Link(_("登记诉求"), reverse("voice:intake"), "plus") if viewer.can_somewhere("voice.record") else "",
         export=build_matter_export(request, ticked if "n" in request.GET else rows),
         empty=_("还没有事项。诉求受理以后就会列在这里。"),
     )
     only_late = request.GET.getlist("state") == ["late"] and set(request.GET) <= {"state", "sort"}
-    context = {"trend": _build_trend(visible, now), "overdue": _build_overdue_table(visible, now) if only_late else []}
+    context = {
+        "trend": _build_weekly_trend(visible, now),
+        "overdue": _build_overdue_table(visible, now) if only_late else [],
+    }
     return serve_list(request, listing, "voice/matter_list_desk.html", context)

@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.matters import Step
-from mulin.apps.voice.queries.step import get_status
-from mulin.apps.voice.queries.timeline import Told
+from mulin.apps.voice.queries.matters import PublicStep
+from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -35,7 +35,7 @@ _CURRENT_STEP: dict[str, int] = {
 }
 
 
-class Turn(NamedTuple):
+class NextStep(NamedTuple):
     """A matter's next step: its description, the action for it, and whether it is the viewer's turn."""
 
     text: str
@@ -43,7 +43,7 @@ class Turn(NamedTuple):
     mine: bool = False
 
 
-def build_steps(matter: Matter, lines: Sequence[Told], now: datetime) -> list[Step]:
+def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: datetime) -> list[PublicStep]:
     """Build the six progress steps of a matter's current round; the last is ticked only if it was solved."""
     if matter.phase == Phase.MERGED:
         return []
@@ -73,16 +73,16 @@ def build_steps(matter: Matter, lines: Sequence[Told], now: datetime) -> list[St
             find_day("explained", "delivered") if current > 4 else _("单位报告"),
         ),
         (
-            str(get_status(matter.phase, matter.outcome).label) if unsolved else _("解决"),
+            str(get_staff_status(matter.phase, matter.outcome).label) if unsolved else _("解决"),
             find_day("settled") or _("居民确认"),
         ),
     ]
     states = ["done" if n < current else "now" if n == current else "todo" for n in range(len(steps))]
     states[-1] = "todo" if unsolved else states[-1]
-    return [Step(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
+    return [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
 
 
-def _find_units_turn(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> Turn:
+def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:
     """Return the next step when the unit must act; staff may record it for the unit, or urge a late unit."""
     unit = {"unit": matter.holder.title}
     house = GroupKind.OFFICE if viewer.can("matter.steer", matter.place_path) else GroupKind.COMMITTEE
@@ -94,40 +94,40 @@ def _find_units_turn(matter: Matter, viewer: Viewer, offered: set[str], now: dat
         Phase.PROMISED: ("deliver", _("办好以后，请写明结果并办结。"), _("%(unit)s正在办理，等办结。")),
     }[Phase(matter.phase)]
     if own or (step in offered and not viewer.can("voice.read", matter.place_path)):
-        return Turn(ours, step, mine=True)
+        return NextStep(ours, step, mine=True)
     text, late = theirs % unit, bool(matter.due_at and matter.due_at <= now)
     if late and "urge" in offered:
-        return Turn(text + _("已经逾期，可以催办。"), "urge")
+        return NextStep(text + _("已经逾期，可以催办。"), "urge")
     if step in offered:
         text += (_("已经逾期，请先打电话问单位。") if late else "") + _("单位口头答复的，可以代为录入。")
-    return Turn(text, step)
+    return NextStep(text, step)
 
 
-def _find_waiting_turn(matter: Matter, viewer: Viewer, offered: set[str]) -> Turn | None:
+def _find_pending_request_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
     if matter.proposal and "agree" in offered:
         asked = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
-        return Turn(_("%(unit)s申请延期到 %(day)s。") % asked, "agree", mine=True)
+        return NextStep(_("%(unit)s申请延期到 %(day)s。") % asked, "agree", mine=True)
     if matter.handover:
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
         text = _("%(holder)s申请转派给%(unit)s；对方签收以前，仍由%(holder)s负责。") % units
-        return Turn(text, "take", mine=matter.handover in viewer.groups)
+        return NextStep(text, "take", mine=matter.handover in viewer.groups)
     if matter.paused_until:
-        return Turn(_("已挂起到 %(day)s，到期自动恢复计时。") % {"day": format_short_date(matter.paused_until)})
+        return NextStep(_("已挂起到 %(day)s，到期自动恢复计时。") % {"day": format_short_date(matter.paused_until)})
     return None
 
 
-def _find_assigning_turn(matter: Matter, offered: set[str]) -> Turn | None:
+def _find_assignment_step(matter: Matter, offered: set[str]) -> NextStep | None:
     """Return the next step for a matter that no unit holds; a former holder can still reply."""
     if matter.phase == Phase.MEETING:
-        return Turn(_("多次重办仍未解决，等提交会议讨论。"))
+        return NextStep(_("多次重办仍未解决，等提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
         return None
     text = _("单位已退单，由街道重新派单。") if matter.phase == Phase.RETURNED else _("还没有派单。")
-    return Turn(text, "ask", mine=True) if "ask" in offered else Turn(text, "reply")
+    return NextStep(text, "ask", mine=True) if "ask" in offered else NextStep(text, "reply")
 
 
-def _describe_end(matter: Matter) -> str:
+def _describe_final_outcome(matter: Matter) -> str:
     if matter.phase == Phase.MERGED:
         return _("已合并到 %(number)s，在那里接着办。") % {"number": matter.merged_into}
     return {
@@ -137,19 +137,21 @@ def _describe_end(matter: Matter) -> str:
     }[Outcome(matter.outcome)]
 
 
-def find_turn(matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now: datetime, *, rings: bool) -> Turn:
+def compute_next_step(
+    matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now: datetime, *, rings: bool
+) -> NextStep:
     """Return who must act next on a matter; `rings` means the viewer may record some speaker's follow-up."""
     offered = {name for name, action in actions.items() if action.offered}
     if matter.phase in {Phase.CLOSED, Phase.MERGED}:
-        return Turn(_describe_end(matter))
+        return NextStep(_describe_final_outcome(matter))
     if matter.phase in JUDGING:
         day = {"day": format_deadline(matter.window_ends)}
         if rings:
-            return Turn(_("请在 %(day)s 前回访反映人，问清是否解决。") % day, FOLLOW_UP, mine=True)
-        return Turn(_("等反映人在 %(day)s 前评价。承办单位、代单位录入的人和登记诉求的人不能登记回访。") % day)
-    if waiting := _find_waiting_turn(matter, viewer, offered) or _find_assigning_turn(matter, offered):
+            return NextStep(_("请在 %(day)s 前回访反映人，问清是否解决。") % day, FOLLOW_UP, mine=True)
+        return NextStep(_("等反映人在 %(day)s 前评价。承办单位、代单位录入的人和登记诉求的人不能登记回访。") % day)
+    if waiting := _find_pending_request_step(matter, viewer, offered) or _find_assignment_step(matter, offered):
         return waiting
-    turn = _find_units_turn(matter, viewer, offered, now)
+    turn = _build_unit_next_step(matter, viewer, offered, now)
     if matter.proposal:
         return turn._replace(
             text=_("申请延期到 %(day)s，等社区审核。") % {"day": format_short_date(matter.proposal)} + turn.text

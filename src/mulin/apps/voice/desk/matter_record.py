@@ -14,17 +14,22 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import answering
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.matter_actions import MatterActions
-from mulin.apps.voice.desk.matter_columns import list_tags
-from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, Turn, build_steps, find_turn
-from mulin.apps.voice.desk.old_addresses import name_action
+from mulin.apps.voice.desk.matter_columns import list_matter_tags
+from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_next_step
+from mulin.apps.voice.desk.old_addresses import set_requested_action
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, classes, history
-from mulin.apps.voice.queries.from_speakers import from_speakers
-from mulin.apps.voice.queries.matters import by_number, commitments, linked_voices, merged_in
-from mulin.apps.voice.queries.staff import list_followable
-from mulin.apps.voice.queries.step import get_status
-from mulin.apps.voice.queries.timeline import story
-from mulin.apps.voice.queries.voices import to_ask
+from mulin.apps.voice.queries.from_speakers import load_speaker_input
+from mulin.apps.voice.queries.matters import (
+    find_matter_by_number,
+    list_linked_voices,
+    list_matter_commitments,
+    list_merged_threads,
+)
+from mulin.apps.voice.queries.staff import list_voices_for_follow_up
+from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.timeline import build_thread_history
+from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -34,7 +39,9 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
 
 
-def _list_tabs(items: list[TimelineItem], shown: str) -> tuple[list[tuple[str, str, int, bool]], list[TimelineItem]]:
+def _list_history_tabs(
+    items: list[TimelineItem], shown: str
+) -> tuple[list[tuple[str, str, int, bool]], list[TimelineItem]]:
     """Return the non-empty tabs of a matter's history, and the items of the selected one."""
     parts = {
         "": (_("全部"), items),
@@ -47,27 +54,27 @@ def _list_tabs(items: list[TimelineItem], shown: str) -> tuple[list[tuple[str, s
     return tabs if len(tabs) > 1 else [], parts[shown][1]
 
 
-def _build_context(request: Request, matter: Matter, turn: Turn, now: datetime) -> dict[str, Any]:
+def _build_context(request: Request, matter: Matter, turn: NextStep, now: datetime) -> dict[str, Any]:
     viewer = request.viewer
     staff = viewer.can("voice.read", matter.place_path)
-    voices, lines = linked_voices(matter), story(matter.thread)
-    told = from_speakers(matter, staff=staff, voices=voices)
+    voices, lines = list_linked_voices(matter), build_thread_history(matter.thread)
+    told = load_speaker_input(matter, staff=staff, voices=voices)
     items = [
-        *history.describe_words(voices, staff=staff),
-        *history.describe_entries(line for line in lines if not (staff and line.verb == "heard")),
-        *history.describe_additions(told.added, linked=staff),
+        *history.build_original_words_timeline(voices, staff=staff),
+        *history.build_entry_timeline(line for line in lines if not (staff and line.verb == "heard")),
+        *history.build_supplement_timeline(told.added, linked=staff),
     ]
-    tabs, timeline = _list_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
+    tabs, timeline = _list_history_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
     requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
-    promises = commitments(matter)
+    promises = list_matter_commitments(matter)
     waiting = {str(row.uuid) for row in promises if row.asks}
     asked = {line.facts["id"]: line for line in requests if line.facts.get("id") in waiting}
     return {
         "matter": matter,
         "works_here": staff,
-        "status": get_status(matter.phase, matter.outcome),
-        "tags": list(list_tags(matter)),
-        "steps": build_steps(matter, lines, now),
+        "status": get_staff_status(matter.phase, matter.outcome),
+        "tags": list(list_matter_tags(matter)),
+        "steps": build_progress_steps(matter, lines, now),
         "due": build_deadline_cell(matter.due_at, now),
         "follow_up_due": build_deadline_cell(matter.window_ends if matter.phase in JUDGING else None, now),
         "turn": turn,
@@ -75,21 +82,21 @@ def _build_context(request: Request, matter: Matter, turn: Turn, now: datetime) 
         "timeline": timeline,
         "from_speakers": told,
         "promises": promises,
-        "extensions": list(history.describe_entries(asked.values() or requests[-1:])),
+        "extensions": list(history.build_entry_timeline(asked.values() or requests[-1:])),
         "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
-        "category": categories.name(matter.category),
-        "klass": classes.told(matter),
+        "category": categories.get_category_name(matter.category),
+        "klass": classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),
         "source": next((voice.staff_channel for voice in voices), ""),
         "tickets": [voice for voice in voices if voice.ticket] if staff else [],
-        "speakers": _list_speakers(voices) if staff else [],
-        "joined": merged_in(matter, voices) if staff else [],
-        "back_until": answering.open_until(matter, viewer, now),
+        "speakers": _list_distinct_speakers(voices) if staff else [],
+        "joined": list_merged_threads(matter, voices) if staff else [],
+        "back_until": answering.find_acceptance_undo_deadline(matter, viewer, now),
         "today": to_local_date(now),
     }
 
 
-def _list_speakers(voices: Sequence[Voice]) -> list[Voice]:
+def _list_distinct_speakers(voices: Sequence[Voice]) -> list[Voice]:
     """Return one voice per speaker, skipping withdrawn voices."""
     first: dict[int, Voice] = {}
     for voice in voices:
@@ -98,14 +105,14 @@ def _list_speakers(voices: Sequence[Voice]) -> list[Voice]:
     return list(first.values())
 
 
-def _list_follow_ups(matter: Matter, viewer: Viewer) -> list[Link]:
+def _list_follow_up_links(matter: Matter, viewer: Viewer) -> list[Link]:
     """Return a link to the follow-up form of each speaker whose evaluation the viewer may record."""
     if matter.phase not in JUDGING:
         return []
-    unasked = to_ask(viewer).filter(pk__in=matter.links.filter(undone_at=None).values("voice"))
+    unasked = list_voices_awaiting_evaluation(viewer).filter(pk__in=matter.links.filter(undone_at=None).values("voice"))
     return [
         Link(_("登记回访"), reverse("voice:judge_desk", args=[voice.thread.number]), "phone")
-        for voice in list_followable(viewer, matter, list(unasked[:50]))
+        for voice in list_voices_for_follow_up(viewer, matter, list(unasked[:50]))
     ]
 
 
@@ -124,14 +131,14 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
 
 
 def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpResponse:
-    viewer, now, matter = request.viewer, timezone.now(), by_number(number)
+    viewer, now, matter = request.viewer, timezone.now(), find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
     actions = MatterActions(request, matter, now).build()
     if what and (what in actions or request.method == "POST"):
-        name_action(request, what)
-    follow_ups = _list_follow_ups(matter, viewer)
-    turn = find_turn(matter, viewer, actions, now, rings=bool(follow_ups))
+        set_requested_action(request, what)
+    follow_ups = _list_follow_up_links(matter, viewer)
+    turn = compute_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
     staff, tidy = name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
     listed = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(

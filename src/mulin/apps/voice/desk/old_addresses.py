@@ -10,14 +10,14 @@ from mulin.core.pages import Request
 from mulin.core.workbench.action_pages import PARAMETER
 
 
-def name_action(request: Request, name: str) -> None:
+def set_requested_action(request: Request, name: str) -> None:
     """Rewrite a request as `?do=name`, for URLs whose path or another field names the action."""
     query = request.GET.copy()
     query[PARAMETER] = name
     request.GET = query  # type: ignore[assignment]  # only the stubs forbid a mutable one
 
 
-def update_old_query(request: Request, sorts: Mapping[str, str]) -> None:
+def translate_legacy_query(request: Request, sorts: Mapping[str, str]) -> None:
     """Translate an earlier version's query string: its `sort` names, and the list filters packed into `from`."""
     query = request.GET.copy()
     if "=" in query.get("from", ""):

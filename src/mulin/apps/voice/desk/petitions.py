@@ -15,12 +15,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.voice.actions import petitions as actions
-from mulin.apps.voice.desk.voice_record import build_voice_record, find_voice
-from mulin.apps.voice.forms.petitions import STEPS, AsideForm, LimitsForm
+from mulin.apps.voice.desk.voice_record import build_voice_record, get_staff_voice_or_404
+from mulin.apps.voice.forms.petitions import STEPS, PetitionLimitsForm, RecusalForm
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
-from mulin.apps.voice.views.petitions import file_of, find
+from mulin.apps.voice.views.petitions import build_petition_context, get_petition_or_404
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
@@ -50,18 +50,18 @@ from mulin.core.workbench import (
 ASIDE = "aside"
 
 
-def _describe_stage(row: Petition) -> str:
+def _describe_petition_stage(row: Petition) -> str:
     return _("本人已撤回") if row.withdrawn else row.get_stage_display()
 
 
-def _build_due(row: Petition) -> Cell:
+def _build_petition_due_cell(row: Petition) -> Cell:
     return build_due_cell(None if row.withdrawn else row.due_on, timezone.localdate())
 
 
 @declare_page_access(verb=queries.HANDLE)
-def petitions(request: Request) -> HttpResponse:
+def list_petitions(request: Request) -> HttpResponse:
     """List the petitions that the viewer may handle."""
-    rows = queries.at_desk(request.viewer)
+    rows = queries.list_handled_petitions(request.viewer)
     running = Q(due_on__isnull=False) & ~Q(voice__state=Voice.State.WITHDRAWN)
     flags = {"running": running, "late": running & Q(due_on__lt=timezone.localdate())}
 
@@ -74,12 +74,12 @@ def petitions(request: Request) -> HttpResponse:
         rows=rows,
         columns=[
             Column(gettext_lazy("编号"), build_number, sort="voice__thread__number"),
-            Column(gettext_lazy("状态"), _describe_stage, sort="stage"),
+            Column(gettext_lazy("状态"), _describe_petition_stage, sort="stage"),
             Column(
                 gettext_lazy("社区"), lambda row: get_community_title(row.voice.place_path), sort="voice__place_path"
             ),
             Column(gettext_lazy("收到日期"), lambda row: to_local_date(row.voice.heard_at), sort="voice__heard_at"),
-            Column(gettext_lazy("送达期限"), _build_due, sort="due_on"),
+            Column(gettext_lazy("送达期限"), _build_petition_due_cell, sort="due_on"),
         ],
         views=[
             ListTab(_("全部")),
@@ -104,38 +104,42 @@ def petitions(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="matter.open", post=True)
-def new(request: Request, number: str) -> HttpResponse:
+def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
     """Show and process the form that registers a waiting voice as a petition."""
     viewer, now = request.viewer, timezone.now()
-    voice = find_voice(viewer, number)
+    voice = get_staff_voice_or_404(viewer, number)
     gate.require_permission(viewer, "matter.open", voice)
 
-    def receive(form: AsideForm) -> str:
-        row = actions.receive(number=number, by=viewer, now=now, **form.cleaned_data)
+    def receive(form: RecusalForm) -> str:
+        row = actions.receive_petition(number=number, by=viewer, now=now, **form.cleaned_data)
         handles = gate.has_permission(viewer, queries.HANDLE, row)
         return reverse("voice:petition_desk", args=[number]) if handles else reverse("voice:pile")
 
     action = Action(
         _("登记为信访事项"),
         receive,
-        partial(AsideForm, staff=queries.staff(voice, "voice.read", timezone.localdate())),
+        partial(RecusalForm, staff=queries.list_staff_with_permission(voice, "voice.read", timezone.localdate())),
         note=_("信访事项不公开，不交给被反映的单位，期限不能暂停。"),
         success=_("登记为信访事项了，由街道办书面告知和答复。"),
     )
-    return serve_action(request, build_voice_record(viewer, voice, now, provisions=rules.provisions()), action)
+    return serve_action(
+        request, build_voice_record(viewer, voice, now, provisions=rules.list_petition_provisions()), action
+    )
 
 
-def _build_actions(request: Request, row: Petition, due: Sequence[str], staff: dict[str, str]) -> dict[str, Action]:
+def _build_petition_actions(
+    request: Request, row: Petition, due: Sequence[str], staff: dict[str, str]
+) -> dict[str, Action]:
     call: dict[str, Any] = {"number": row.voice.thread.number, "by": request.viewer, "now": timezone.now()}
 
     def take_step(verb: str, form: forms.Form) -> None:
         if verb == rules.SERVED:
-            actions.serve(**call, **form.cleaned_data)
+            actions.record_letter_served(**call, **form.cleaned_data)
         else:
-            actions.issue(verb=verb, **call, **form.cleaned_data)
+            actions.issue_petition_letter(verb=verb, **call, **form.cleaned_data)
 
-    def stand_aside(form: AsideForm) -> str:
-        actions.stand_aside(**call, **form.cleaned_data)
+    def stand_aside(form: RecusalForm) -> str:
+        actions.recuse_petition_staff(**call, **form.cleaned_data)
         return reverse("voice:petitions")
 
     letter = _("文书出具以后不能修改。请打印盖章，送达后再登记送达。")
@@ -150,11 +154,11 @@ def _build_actions(request: Request, row: Petition, due: Sequence[str], staff: d
         )
         for verb, form in STEPS.items()
     }
-    form = partial(AsideForm, staff=staff)
-    return steps | {ASIDE: Action(AsideForm.title, stand_aside, form, offered=not row.withdrawn, icon="eye-off")}
+    form = partial(RecusalForm, staff=staff)
+    return steps | {ASIDE: Action(RecusalForm.title, stand_aside, form, offered=not row.withdrawn, icon="eye-off")}
 
 
-def _list_history(row: Petition, letters: Sequence[queries.Letter]) -> list[TimelineItem]:
+def _build_petition_timeline(row: Petition, letters: Sequence[queries.PetitionLetter]) -> list[TimelineItem]:
     number = row.voice.thread.number
     items = [TimelineItem(to_local_date(row.voice.heard_at), _("收到信访"), quote=row.voice.words.text, icon="inbox")]
     for order, letter in enumerate(letters, 1):
@@ -168,13 +172,13 @@ def _list_history(row: Petition, letters: Sequence[queries.Letter]) -> list[Time
 
 
 @declare_page_access(verb=queries.HANDLE, post=True)
-def petition(request: Request, number: str) -> HttpResponse:
+def show_petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's file to staff, with the actions for its next steps."""
-    row = find(request.viewer, number, queries.HANDLE)
-    file = file_of(row)
-    staff = queries.staff(row.voice, "voice.read", file["today"])
+    row = get_petition_or_404(request.viewer, number, queries.HANDLE)
+    file = build_petition_context(row)
+    staff = queries.list_staff_with_permission(row.voice, "voice.read", file["today"])
     aside = [staff.pop(ref) for ref in row.aside.split() if ref in staff]
-    shown = {"aside": aside, "stage": _describe_stage(row), "due": _build_due(row)}
+    shown = {"aside": aside, "stage": _describe_petition_stage(row), "due": _build_petition_due_cell(row)}
     record = Record(
         title=_("信访事项 %(number)s") % {"number": number},
         url=request.path,
@@ -182,7 +186,7 @@ def petition(request: Request, number: str) -> HttpResponse:
         template="voice/petition_desk.html",
         facts="voice/petition_side.html",
         dated=row,
-        context=lambda: file | shown | {"timeline": _list_history(row, file["letters"])},
+        context=lambda: file | shown | {"timeline": _build_petition_timeline(row, file["letters"])},
         default_post=request.POST.get("step", ""),
     )
     links = [
@@ -192,19 +196,21 @@ def petition(request: Request, number: str) -> HttpResponse:
     links.append(Link(_("看信访人和补充的话"), reverse("voice:voice_desk", args=[number]), "user-round"))
     due = list(file["state"].next)
     return serve_record(
-        request, record, _build_actions(request, row, due, staff), next_step=next(iter(due), ""), links=links
+        request, record, _build_petition_actions(request, row, due, staff), next_step=next(iter(due), ""), links=links
     )
 
 
 @declare_page_access(verb=VERB, post=True)
-def limits(request: Request) -> HttpResponse:
+def edit_petition_limits(request: Request) -> HttpResponse:
     """Show the statutory time limits for petitions and let the office set shorter local ones."""
-    current = queries.limits_on(timezone.localdate())
+    current = queries.get_petition_limits_on(timezone.localdate())
 
-    def set_limits(form: LimitsForm) -> None:
+    def set_limits(form: PetitionLimitsForm) -> None:
         data, by = form.cleaned_data, request.viewer
-        days = rules.Limits(*(data[name] for name in rules.Limits._fields))
-        actions.set_limits(limits=days, starts_on=data["starts_on"], source=data["source"], by=by, now=timezone.now())
+        days = rules.PetitionLimits(*(data[name] for name in rules.PetitionLimits._fields))
+        actions.set_petition_limits(
+            limits=days, starts_on=data["starts_on"], source=data["source"], by=by, now=timezone.now()
+        )
 
     sentence = _("%(tell_days)s 天告知，%(answer_days)s 天办结，最多延长 %(extra_days)s 天")
     versions = PetitionRule.objects.order_by("-starts_on", "-pk")
@@ -216,7 +222,7 @@ def limits(request: Request) -> HttpResponse:
         facts="voice/petition_side.html",
         context=lambda: {
             "current": sentence % current._asdict(),
-            "provisions": rules.provisions(),
+            "provisions": rules.list_petition_provisions(),
             "timeline": [TimelineItem(one.starts_on, sentence % vars(one), text=one.source) for one in versions],
         },
         default_post="set",
@@ -224,7 +230,7 @@ def limits(request: Request) -> HttpResponse:
     action = Action(
         _("设定本地期限"),
         set_limits,
-        partial(LimitsForm, initial=current._asdict()),
+        partial(PetitionLimitsForm, initial=current._asdict()),
         note=_("从定的那天起收到的按新的算，以前的不变。"),
         button=_("保存"),
         icon="pencil-line",

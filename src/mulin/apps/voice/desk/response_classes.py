@@ -10,8 +10,8 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.rules import Version, set_class
-from mulin.apps.voice.forms.rules import ClassForm
+from mulin.apps.voice.actions.rules import ResponseClassValues, set_response_class
+from mulin.apps.voice.forms.rules import ResponseClassForm
 from mulin.apps.voice.models import ResponseClass
 from mulin.apps.voice.queries import classes
 from mulin.apps.voice.rules.state import FIRST_RULES
@@ -21,11 +21,11 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 
 
-def _describe_version(row: ResponseClass, today: date) -> TimelineItem:
+def _build_version_timeline_item(row: ResponseClass, today: date) -> TimelineItem:
     later, ended = row.starts_on > today, row.ends_on is not None and row.ends_on < today
     return TimelineItem(
         None if row.starts_on == FIRST_RULES else row.starts_on,
-        f"{classes.name_of(row)} · {classes.span_of(row)}",
+        f"{classes.get_response_class_name(row)} · {classes.format_response_time(row)}",
         _("还没有开始") if later else "" if ended else _("现行"),
         _(row.source) if row.source else _("本地规定"),
         icon="clock",
@@ -34,37 +34,42 @@ def _describe_version(row: ResponseClass, today: date) -> TimelineItem:
 
 
 @declare_page_access(verb=VERB, post=True)
-def show_class(request: Request, code: str) -> HttpResponse:
+def edit_response_class(request: Request, code: str) -> HttpResponse:
     """Show a response class's versions and let the office add one from a date on."""
     now = timezone.now()
     today, rows = to_local_date(now), list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
     if not rows:
         raise Http404
-    names, current = [*Version.__dataclass_fields__], next((row for row in rows if row.starts_on <= today), rows[-1])
+    names, current = (
+        [*ResponseClassValues.__dataclass_fields__],
+        next((row for row in rows if row.starts_on <= today), rows[-1]),
+    )
 
-    def save(form: ClassForm) -> None:
+    def save(form: ResponseClassForm) -> None:
         data, by = form.cleaned_data, request.viewer
-        version = Version(**{name: data[name] for name in names})
-        set_class(code=code, version=version, starts_on=data["starts_on"], source=data["source"], by=by, now=now)
+        version = ResponseClassValues(**{name: data[name] for name in names})
+        set_response_class(
+            code=code, version=version, starts_on=data["starts_on"], source=data["source"], by=by, now=now
+        )
 
     action = Action(
         _("调整时限"),
         save,
-        partial(ClassForm, initial={name: getattr(rows[0], name) for name in names} | {"starts_on": today}),
+        partial(ResponseClassForm, initial={name: getattr(rows[0], name) for name in names} | {"starts_on": today}),
         note=_("以前受理的事项仍按原来的时限。"),
         button=_("保存"),
         icon="pencil-line",
     )
     record = Record(
-        title=classes.name_of(rows[0]),
+        title=classes.get_response_class_name(rows[0]),
         url=request.path,
         parent=Link(_("规则设置"), reverse("voice:rules")),
         template="voice/rule.html",
         facts="voice/rule_side.html",
         context=lambda: {
             "row": current,
-            "current": classes.span_of(current),
-            "timeline": [_describe_version(row, today) for row in rows],
+            "current": classes.format_response_time(current),
+            "timeline": [_build_version_timeline_item(row, today) for row in rows],
         },
         default_post="set",
     )

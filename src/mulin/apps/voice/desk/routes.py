@@ -41,22 +41,22 @@ from mulin.core.workbench import (
 KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 
-def _build_unit(row: Route) -> Cell:
+def _build_unit_cell(row: Route) -> Cell:
     return Cell(row.unit.title, tags=((_("已经不承接"), "warm"),) if row.unit.ended_on or not row.unit.answers else ())
 
 
-def _build_end(row: Route) -> Cell:
+def _build_end_date_cell(row: Route) -> Cell:
     if row.ends_on:
         return Cell(_("%(last)s 止") % {"last": format_short_date(row.ends_on)})
     return Cell(_("停用"), href=reverse("voice:route_end", args=[row.uuid]), style="button", value="")
 
 
-def _name_category(row: Route) -> str:
-    return known.name(row.category) if row.category else _("所有的事")
+def _format_route_category(row: Route) -> str:
+    return known.get_category_name(row.category) if row.category else _("所有的事")
 
 
 @declare_page_access(verb=VERB, post=True)
-def overview(request: Request) -> HttpResponse:
+def list_unit_routes(request: Request) -> HttpResponse:
     """List current and future routes, with the gaps in them and the form for adding one."""
     now = timezone.now()
     today, by = to_local_date(now), request.viewer
@@ -78,15 +78,15 @@ def overview(request: Request) -> HttpResponse:
         rows=rows.order_by("place_path", "category", "pk"),
         columns=[
             Column(gettext_lazy("适用范围"), "place__title", sort="place_path"),
-            Column(gettext_lazy("类别"), _name_category, sort="category"),
-            Column(gettext_lazy("承办单位"), _build_unit, sort="unit__name"),
+            Column(gettext_lazy("类别"), _format_route_category, sort="category"),
+            Column(gettext_lazy("承办单位"), _build_unit_cell, sort="unit__name"),
             Column(gettext_lazy("依据"), lambda row: _(row.source)),
             Column(gettext_lazy("生效日期"), "starts_on", sort="starts_on"),
-            Column(gettext_lazy("停用"), _build_end),
+            Column(gettext_lazy("停用"), _build_end_date_cell),
         ],
         filters=[
             SearchFilter(_("地方或单位"), ["place__name", "unit__name"], storable=True),
-            ChoiceFilter("category", _("类别"), known.names().items()),
+            ChoiceFilter("category", _("类别"), known.get_current_category_names().items()),
         ],
         actions={"add": add},
         primary="add",
@@ -94,14 +94,19 @@ def overview(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         empty=_("还没有写谁管什么"),
     )
-    return serve_list(request, listing, "voice/routes.html", {"gaps": routes.gaps(known.names().items(), day=today)})
+    return serve_list(
+        request,
+        listing,
+        "voice/routes.html",
+        {"gaps": routes.find_route_gaps(known.get_current_category_names().items(), day=today)},
+    )
 
 
 @declare_page_access(verb=VERB, post=True)
-def end(request: Request, route: uuid.UUID) -> HttpResponse:
+def confirm_route_end(request: Request, route: uuid.UUID) -> HttpResponse:
     """Ask for confirmation, then end a route."""
     row = get_object_or_404(Route, uuid=route)
-    names = {"place": row.place.title, "category": _name_category(row), "unit": row.unit.title}
+    names = {"place": row.place.title, "category": _format_route_category(row), "unit": row.unit.title}
     action = Action(
         _("停用分工"),
         lambda _form: end_route(route=row, by=request.viewer, now=timezone.now()),

@@ -10,8 +10,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
-from mulin.apps.voice.actions.rules import set_least
-from mulin.apps.voice.forms.rules import LeastForm
+from mulin.apps.voice.actions.rules import set_minimum_sample
+from mulin.apps.voice.forms.rules import MinimumSampleForm
 from mulin.apps.voice.models import RateRule
 from mulin.apps.voice.queries import classes
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE
@@ -32,8 +32,11 @@ RULE_PAGES = (
     (gettext_lazy("个人信息保护"), "data_protection:desk"),
 )
 COLUMNS = (
-    Column(gettext_lazy("类别"), lambda row: Cell(classes.name_of(row), reverse("voice:rule", args=[row.code]))),
-    Column(gettext_lazy("时限"), classes.span_of),
+    Column(
+        gettext_lazy("类别"),
+        lambda row: Cell(classes.get_response_class_name(row), reverse("voice:rule", args=[row.code])),
+    ),
+    Column(gettext_lazy("时限"), classes.format_response_time),
     Column(gettext_lazy("最多挂起天数"), "pause_days", numeric=True),
     Column(gettext_lazy("最长承诺天数"), "promise_days", numeric=True),
     Column(
@@ -46,21 +49,21 @@ COLUMNS = (
 
 
 @declare_page_access(verb=VERB, post=True)
-def list_rules(request: Request) -> HttpResponse:
+def show_rule_settings(request: Request) -> HttpResponse:
     """List today's response classes and let the office change the minimum sample for showing a rate."""
     by, now = request.viewer, timezone.now()
     today = to_local_date(now)
     least = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     change_least = Action(
         _("修改比例的最低件数"),
-        lambda form: set_least(by=by, now=now, **form.cleaned_data),
-        partial(LeastForm, initial={"least": least.least if least else MIN_SAMPLE_SIZE, "starts_on": today}),
+        lambda form: set_minimum_sample(by=by, now=now, **form.cleaned_data),
+        partial(MinimumSampleForm, initial={"least": least.least if least else MIN_SAMPLE_SIZE, "starts_on": today}),
         note=_("件数少于这个数时，公开页面不显示比例。"),
     )
     listing = Listing(
         title=pgettext("menu", "规则设置"),
         subtitle=_("修改从生效日期起算，以前受理的事项仍按原来的规则。"),
-        rows=list(classes.on(today)),
+        rows=list(classes.list_response_classes_on(today)),
         views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
         columns=COLUMNS,
         export=Export(NOBODY),

@@ -23,7 +23,7 @@ from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import Action, BulkAction, Column, Export, Link, Listing, serve_list
 
 
-class SentenceForm(forms.Form):
+class SavedReplyForm(forms.Form):
     """A form for adding a saved reply."""
 
     text = WordsField(
@@ -34,7 +34,7 @@ class SentenceForm(forms.Form):
 
 
 @dataclass(frozen=True)
-class Sentence:
+class SavedReplyRow:
     """A saved reply as a row of the list."""
 
     text: str
@@ -45,17 +45,17 @@ class Sentence:
         return sha256(self.text.encode()).hexdigest()[:16]
 
 
-def _hers(request: Request) -> list[str]:
+def _read_saved_replies(request: Request) -> list[str]:
     return str(getattr(request.user, "sentences", "")).splitlines()
 
 
-def offer(form: AnyForm, request: Request) -> AnyForm:
+def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
     """Add a choice of the worker's saved replies above a form's `text` field, and a save checkbox below it."""
     if not request.viewer.grants:
         return form
     names = list(form.fields)
     at = names.index("text")
-    if kept := _hers(request):
+    if kept := _read_saved_replies(request):
         choices = [("", _("不用，自己写")), *((line, Truncator(line).chars(60)) for line in kept)]
         widget = forms.Select({"data-sentence": _("放进去再改")}, choices)
         form.fields["sentence"] = forms.CharField(
@@ -67,7 +67,7 @@ def offer(form: AnyForm, request: Request) -> AnyForm:
     return form
 
 
-def typed(sent: QueryDict) -> QueryDict:
+def prepend_saved_reply(sent: QueryDict) -> QueryDict:
     """Return the POST data with the chosen saved reply placed before the typed text."""
     data = sent.copy()
     if chosen := data.get("sentence"):
@@ -75,12 +75,12 @@ def typed(sent: QueryDict) -> QueryDict:
     return data
 
 
-def with_sentences(request: Request, action: Action) -> Action:
+def with_saved_replies(request: Request, action: Action) -> Action:
     """Return the action with the worker's saved replies offered for its `text` field, and able to save a new one."""
 
     def build_form(data: QueryDict | None = None, files: Any = None) -> Any:
-        form: Any = action.form() if data is None else action.form(typed(data), files)
-        return offer(form, request)
+        form: Any = action.form() if data is None else action.form(prepend_saved_reply(data), files)
+        return add_saved_reply_fields(form, request)
 
     def run(form: forms.Form) -> object:
         result = action.run(form)
@@ -93,22 +93,22 @@ def with_sentences(request: Request, action: Action) -> Action:
 
 
 @declare_page_access(verb="voice.read", post=True)
-def sentences(request: Request) -> HttpResponse:
+def manage_saved_replies(request: Request) -> HttpResponse:
     """List the worker's saved replies, with actions to add and delete them."""
     by = request.viewer
 
-    def drop_all(rows: list[Sentence]) -> None:
+    def drop_all(rows: list[SavedReplyRow]) -> None:
         for row in rows:
             delete_saved_phrase(text=row.text, by=by)
 
     if "drop" in request.POST:
-        drop_all([Sentence(request.POST["drop"])])
+        drop_all([SavedReplyRow(request.POST["drop"])])
         messages.success(request, _("已删除。"))
         return redirect("voice:sentences")
     add = Action(
         _("新增常用语"),
         lambda form: add_saved_phrase(text=form.cleaned_data["text"], by=by),
-        SentenceForm,
+        SavedReplyForm,
         button=_("保存"),
         icon="plus",
     )
@@ -119,7 +119,7 @@ def sentences(request: Request) -> HttpResponse:
         title=_("常用语"),
         subtitle=_("答复时可以直接选用，只有您自己看得到"),
         parent=Link(_("诉求受理"), reverse("voice:pile")),
-        rows=[Sentence(line) for line in _hers(request)],
+        rows=[SavedReplyRow(line) for line in _read_saved_replies(request)],
         columns=[Column(gettext_lazy("常用语"), "text")],
         key="key",
         bulk={"drop": drop},

@@ -19,12 +19,12 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.voice.actions import tickets
 from mulin.apps.voice.desk.bulk import build_bulk_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
-from mulin.apps.voice.desk.intake import own_communities
-from mulin.apps.voice.forms.tickets import NewTicketForm, ReplyForm, TicketForm, describe_ticket
+from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.forms.tickets import NewTicketForm, TicketForm, TicketReplyForm, build_ticket_initial
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.disclosures import disclosed_by
-from mulin.apps.voice.queries.step import get_status
-from mulin.apps.voice.queries.tickets import Reply, build_replies, list_tickets
+from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.language import format_deadline
@@ -51,19 +51,19 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
     """Build the actions for replying to and editing a voice's hotline ticket."""
     call: dict[str, Any] = {"number": voice.thread.number, "by": viewer, "now": now}
 
-    def build_reply_form(*sent: Any) -> ReplyForm:
-        initial = {"text": next(build_replies([voice])).text, "replied": voice.replied_at is not None}
-        form = ReplyForm(*sent)
+    def build_reply_form(*sent: Any) -> TicketReplyForm:
+        initial = {"text": next(build_ticket_replies([voice])).text, "replied": voice.replied_at is not None}
+        form = TicketReplyForm(*sent)
         form.initial = initial
         return form
 
     @transaction.atomic
-    def reply(form: ReplyForm) -> None:
-        data, known = form.cleaned_data, next(build_replies([voice]))
+    def reply(form: TicketReplyForm) -> None:
+        data, known = form.cleaned_data, next(build_ticket_replies([voice]))
         text = "" if data["text"].strip() == known.draft else data["text"]
         if text.split() != (known.text.split() if known.edited else []):
-            tickets.save_reply(**call, text=text, key=data["key"])
-        tickets.mark_replied(**call, replied=data["replied"])
+            tickets.save_ticket_reply(**call, text=text, key=data["key"])
+        tickets.mark_ticket_replied(**call, replied=data["replied"])
 
     return {
         "ticket_reply": Action(
@@ -80,7 +80,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
         "ticket": Action(
             _("修改工单信息") if voice.ticket else _("登记工单信息"),
             lambda form: tickets.correct_ticket(**call, ticket=form.read_ticket()),
-            partial(TicketForm, initial=describe_ticket(voice)),
+            partial(TicketForm, initial=build_ticket_initial(voice)),
             offered=voice.state not in Voice.GONE,
             note=_("热线同意延期或退回重办的，在这里改时限。时限的改动记在公开台账里。"),
             button=_("保存"),
@@ -90,7 +90,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
     }
 
 
-def _build_new_action(request: Request) -> Action:
+def _build_new_ticket_action(request: Request) -> Action:
     def record(form: NewTicketForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("words", "community", "where", "name", "phone", "heard_at")}
         voice = tickets.record_ticket(
@@ -101,20 +101,20 @@ def _build_new_action(request: Request) -> Action:
     return Action(
         _("登记工单"),
         record,
-        partial(NewTicketForm, communities=own_communities(request.viewer)),
+        partial(NewTicketForm, communities=list_recordable_communities(request.viewer)),
         note=_("登记以后列入诉求受理。原话和来电人不公开。"),
         icon="plus",
     )
 
 
-def _build_bulk(request: Request) -> dict[str, BulkAction]:
+def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     def mark(rows: Sequence[Voice]) -> Action:
         return build_bulk_action(
             request,
             rows,
             _("记为已回复"),
             TokenForm,
-            lambda one, _data, now: tickets.mark_replied(number=one, by=request.viewer, now=now),
+            lambda one, _data, now: tickets.mark_ticket_replied(number=one, by=request.viewer, now=now),
             note=_("这些工单不再按热线时限计时；没办完的事项照常办。"),
         )
 
@@ -125,7 +125,7 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
     )
 
 
-def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
+def _build_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
     def build_words(voice: Voice) -> Cell:
         text = Truncator(voice.mask_confidential_caller(voice.words.text)).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
@@ -133,7 +133,7 @@ def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
 
     def build_state(voice: Voice) -> Cell:
         matter = replies[voice.pk].matter
-        status = get_status(matter.phase, matter.outcome) if matter else None
+        status = get_staff_status(matter.phase, matter.outcome) if matter else None
         return Cell(status.label, style=status.style) if status else Cell(voice.staff_state, style="tag")
 
     def build_due(voice: Voice) -> Cell:
@@ -158,10 +158,10 @@ def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
 def list_hotline_tickets(request: Request) -> HttpResponse:
     """List the hotline tickets, those still awaiting a reply first."""
     viewer, now = request.viewer, timezone.now()
-    replies: dict[int, Reply] = {}
+    replies: dict[int, HotlineReply] = {}
 
     def look_up(shown: list[Voice]) -> list[Voice]:
-        replies.update({one.voice.pk: one for one in build_replies(shown)})
+        replies.update({one.voice.pk: one for one in build_ticket_replies(shown)})
         return shown
 
     order = (F("replied_at").desc(nulls_first=True), F("ticket_due_at").asc(nulls_last=True), "-pk")
@@ -191,11 +191,11 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
             DateFilter(_("交办时间"), "handed_at__date"),
         ],
         key="thread__number",
-        bulk=_build_bulk(request),
-        actions={"new": _build_new_action(request)} if records else {},
+        bulk=_build_bulk_actions(request),
+        actions={"new": _build_new_ticket_action(request)} if records else {},
         primary="new" if records else "",
         links=[link for verb, link in links.items() if viewer.can_somewhere(verb)],
-        export=Export(lambda found: disclosed_by(found, gettext_noop("导出热线工单"), field="words")),
+        export=Export(lambda found: build_speaker_disclosure(found, gettext_noop("导出热线工单"), field="words")),
         empty=_("还没有热线工单。可以逐条登记，也可以导入热线的表格。"),
     )
     return serve_list(request, listing)

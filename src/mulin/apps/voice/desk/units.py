@@ -14,29 +14,29 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.photos import sent
-from mulin.apps.voice.actions.whereabouts import written
+from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.actions.whereabouts import parse_problem_location
 from mulin.apps.voice.desk.exporting import build_matter_export
 from mulin.apps.voice.desk.list_filters import build_category_filter, build_search_filter, build_state_filter
-from mulin.apps.voice.desk.matter_columns import build_matter_columns, with_list_columns
-from mulin.apps.voice.forms import UnitSayForm
+from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_columns
+from mulin.apps.voice.forms import UnitVoiceForm
 from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries import rates, voices
-from mulin.apps.voice.queries.counted import once
-from mulin.apps.voice.queries.matter_filters import STATES, match_state
+from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.matter_filters import STATES, match_matter_state
 from mulin.apps.voice.queries.matters import ROWS
 from mulin.apps.voice.queries.unit import (
-    count_matters,
-    held_by_others,
-    list_matters,
-    match_late,
-    theirs,
-    units_of,
-    wanted_calls,
+    count_unit_matters,
+    list_active_unit_matters,
+    list_offered_and_escalated,
+    list_unit_call_requests,
+    list_unit_matters,
+    list_units_by_uuid,
+    match_unit_overdue,
 )
-from mulin.apps.voice.rules.clock import Nearness, nearness
-from mulin.apps.voice.views.enough import refuse_many
-from mulin.apps.voice.views.rates import span_of
+from mulin.apps.voice.rules.clock import DeadlineNearness, classify_deadline
+from mulin.apps.voice.views.enough import reject_over_daily_limit
+from mulin.apps.voice.views.rates import build_recent_months_scope
 from mulin.core import gate
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request, declare_page_access
@@ -45,21 +45,25 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import get_register_head, pin_register_head
 from mulin.core.workbench import Action, ActionSubject, DateFilter, Link, Listing, ListTab, serve_action, serve_list
 
-SPAN = 3  # months of the three rates
+RATE_MONTHS = 3  # months of the three rates
 
 
 @declare_page_access(unit=True)
-def unit_home(request: Request) -> HttpResponse:
+def show_unit_home(request: Request) -> HttpResponse:
     """List a unit's matters, earliest deadline first, with a warning about those that will soon be overdue."""
     viewer, now = request.viewer, timezone.now()
-    groups = units_of(viewer.groups)
+    groups = list_units_by_uuid(viewer.groups)
     units = tuple(row.pk for row in groups)
-    rows = with_list_columns(list_matters(units, past=any(request.GET.getlist("state"))))
-    narrow = replace(span_of(now, SPAN), unit=str(groups[0].uuid)) if groups else span_of(now, SPAN)
-    least = rates.least_on(to_local_date(now))
+    rows = annotate_matter_list(list_unit_matters(units, past=any(request.GET.getlist("state"))))
+    narrow = (
+        replace(build_recent_months_scope(now, RATE_MONTHS), unit=str(groups[0].uuid))
+        if groups
+        else build_recent_months_scope(now, RATE_MONTHS)
+    )
+    least = rates.get_minimum_sample_on(to_local_date(now))
     with pin_register_head(get_register_head()):
-        counts = count_matters(units, now=now)
-        three = once(lambda: rates.three(narrow, now=now, least=least), narrow, least, now=now)
+        counts = count_unit_matters(units, now=now)
+        three = cache_count(lambda: rates.compute_rates(narrow, now=now, least=least), narrow, least, now=now)
     listing = Listing(
         title=_("本单位事项"),
         subtitle=groups[0].title if groups else "",
@@ -74,7 +78,9 @@ def unit_home(request: Request) -> HttpResponse:
         ],
         filters=[
             build_search_filter(),
-            build_state_filter(request, lambda one: match_late(units, now) if one == "late" else match_state(one, now)),
+            build_state_filter(
+                request, lambda one: match_unit_overdue(units, now) if one == "late" else match_matter_state(one, now)
+            ),
             build_category_filter(request),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
@@ -82,10 +88,10 @@ def unit_home(request: Request) -> HttpResponse:
         export=build_matter_export(request, rows),
         empty=_("现在没有在办的事项"),
     )
-    clocks = theirs(units).filter(due_at__gt=now).values_list("due_at", "clock_start")
-    offered, climbed = held_by_others(units=units, uuids=viewer.groups)
+    clocks = list_active_unit_matters(units).filter(due_at__gt=now).values_list("due_at", "clock_start")
+    offered, climbed = list_offered_and_escalated(units=units, uuids=viewer.groups)
     context = {
-        "warnings": sum(nearness(end, start=start, now=now) is Nearness.SOON for end, start in clocks),
+        "warnings": sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks),
         # Its own matters are the rows of this list.
         "tasks": [
             task for task in owed.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
@@ -93,37 +99,37 @@ def unit_home(request: Request) -> HttpResponse:
         "today": to_local_date(now),
         "climbed": climbed,
         "offered": offered,
-        "calls": wanted_calls(units=units),
+        "calls": list_unit_call_requests(units=units),
         "three": three.named(),
-        "link": f"span={SPAN}&unit={groups[0].uuid}" if groups else "",
+        "link": f"span={RATE_MONTHS}&unit={groups[0].uuid}" if groups else "",
     }
     return serve_list(request, listing, "voice/unit_home.html", context)
 
 
 @declare_page_access(unit=True, post=True)
-def say(request: Request) -> HttpResponse:
+def submit_unit_voice(request: Request) -> HttpResponse:
     """Let a unit submit a voice of its own, and list its earlier voices with their status."""
     viewer, now = request.viewer, timezone.now()
     unit = Group.objects.filter(uuid__in=viewer.groups).select_related("place").order_by("pk").first()
     if unit is None:
         raise Http404
 
-    def build_form(*data: Any) -> UnitSayForm:
-        form = UnitSayForm(*data)
+    def build_form(*data: Any) -> UnitVoiceForm:
+        form = UnitVoiceForm(*data)
         if form.is_valid():
-            refuse_many(request, form, now=now)
+            reject_over_daily_limit(request, form, now=now)
         return form
 
-    def record(form: UnitSayForm) -> str:
-        slip = intake.record(
+    def record(form: UnitVoiceForm) -> str:
+        slip = intake.record_voice(
             by=viewer,
             now=now,
             words=form.cleaned_data["text"],
             channel=Channel.WEB,
             place=unit.place,
             speaker=Speaker(group=unit),
-            where=written(form.cleaned_data["where"], home=unit.place),
-            photos=sent(form.cleaned_data),
+            where=parse_problem_location(form.cleaned_data["where"], home=unit.place),
+            photos=read_uploaded_photos(form.cleaned_data),
             key=form.cleaned_data["key"],
         )
         said = _("已登记，编号 %(number)s。") % {"number": slip.voice.thread.number}
@@ -134,7 +140,7 @@ def say(request: Request) -> HttpResponse:
         title=_("本单位事项"),
         url=reverse("voice:unit"),
         facts="voice/unit_said.html",
-        context=lambda: {"page": Paginator(voices.of_unit(unit), ROWS).get_page(request.GET.get("page"))},
+        context=lambda: {"page": Paginator(voices.list_unit_voices(unit), ROWS).get_page(request.GET.get("page"))},
     )
     note = _("和居民的诉求一样：有编号，有时限，有答复。")
     action = Action(_("本单位提诉求"), record, build_form, note=note, success="", button=_("提交"), draft="unit-say")

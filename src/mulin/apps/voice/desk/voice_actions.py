@@ -15,15 +15,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import intake, joining, matters, whereabouts
-from mulin.apps.voice.desk.bulk import read_numbers
-from mulin.apps.voice.desk.sentences import with_sentences
+from mulin.apps.voice.desk.bulk import read_ticked_numbers
+from mulin.apps.voice.desk.sentences import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
-from mulin.apps.voice.forms import ElsewhereForm, LinkForm, LocateForm, OpenForm, build_words_form
+from mulin.apps.voice.forms import LinkVoiceForm, LocateForm, OpenMatterForm, TransferVoiceForm, build_words_form
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import categories, classes, routes, voices
-from mulin.apps.voice.queries.alike import Alike, alike
-from mulin.apps.voice.queries.categories import Suggested
-from mulin.apps.voice.queries.from_speakers import public_place
+from mulin.apps.voice.queries.alike import SimilarItem, find_similar_items
+from mulin.apps.voice.queries.categories import CategorySuggestion
+from mulin.apps.voice.queries.from_speakers import get_public_place_name
 from mulin.core import gate
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.pages import Request
@@ -50,37 +50,47 @@ class VoiceActions:
     @cached_property
     def together(self) -> list[Voice]:
         """Return the other voices that were ticked to become one matter with this voice."""
-        numbers = read_numbers(self.request, "together") if self.compares and "together" in self.request.GET else []
-        return list(voices.ticked(self.viewer, numbers, heaps=False).exclude(pk=self.voice.pk)) if numbers else []
+        numbers = (
+            read_ticked_numbers(self.request, "together") if self.compares and "together" in self.request.GET else []
+        )
+        return (
+            list(voices.list_ticked_voices(self.viewer, numbers, heaps=False).exclude(pk=self.voice.pk))
+            if numbers
+            else []
+        )
 
     @cached_property
-    def similar(self) -> Sequence[Alike]:
+    def similar(self) -> Sequence[SimilarItem]:
         """Return the matters and voices similar to this voice, except voices with identical text."""
         if not self.compares or self.together:
             return []
         text = self.voice.words.text
-        near = alike(text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number)
+        near = find_similar_items(
+            text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
+        )
         return [one for one in near if not (isinstance(one.row, Voice) and one.row.words.text == text)]
 
     @cached_property
     def same(self) -> int:
         """Return the number of other waiting voices with identical text."""
-        return voices.same_words(self.voice, self.viewer).count() if self.compares else 0
+        return voices.list_identical_voices(self.voice, self.viewer).count() if self.compares else 0
 
     @cached_property
-    def suggested(self) -> Sequence[Suggested]:
+    def suggested(self) -> Sequence[CategorySuggestion]:
         """Return the categories suggested by the voice's words."""
-        return categories.suggest(self.voice.words.text) if self.compares and not self.voice.only_aloud else []
+        return (
+            categories.suggest_categories(self.voice.words.text) if self.compares and not self.voice.only_aloud else []
+        )
 
     @cached_property
     def following(self) -> str:
         """Return the next voice's number if the worker is going through the list in turn."""
-        return voices.after(self.voice, self.viewer) if self.back == IN_TURN else ""
+        return voices.find_next_waiting_number(self.voice, self.viewer) if self.back == IN_TURN else ""
 
     def _find_next_url(self, otherwise: str) -> str:
         """Return the URL of the next voice, or of the intake page or batch from which the worker came."""
         if self.back == IN_TURN:
-            following = voices.after(self.voice, self.viewer)
+            following = voices.find_next_waiting_number(self.voice, self.viewer)
             query = {"back": IN_TURN}
             return reverse("voice:voice_desk", args=[following], query=query) if following else reverse("voice:pile")
         if self.back == "line":
@@ -107,22 +117,26 @@ class VoiceActions:
 
         return run
 
-    def _build_open_form(self, *sent: Any) -> OpenForm:
+    def _build_open_form(self, *sent: Any) -> OpenMatterForm:
         voice, today, units = self.voice, to_local_date(self.now), list_units_for_place(self.voice.place_path)
         # The lamp is the business of the estate where it stands, wherever the speaker lives.
         ground = voice.spot.path if voice.spot else voice.place_path
         if not ground.startswith(voice.place_path):
             units = list(dict.fromkeys([*list_units_for_place(ground), *units]))
-        initial: dict[str, Any] = {"klass": "ordinary", "ask": OpenForm.ROUTED, "where": public_place(voice)}
+        initial: dict[str, Any] = {
+            "klass": "ordinary",
+            "ask": OpenMatterForm.ROUTED,
+            "where": get_public_place_name(voice),
+        }
         if filed := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
             initial["category"] = filed
         initial["together"] = [row.thread.number for row in self.together]
         rows = self.together or [one.row for one in self.similar if isinstance(one.row, Voice)]
-        form = OpenForm(
+        form = OpenMatterForm(
             *sent,
             units=units,
-            classes=classes.choices(today),
-            routes=routes.suggestions(ground, categories.names(), units=units, day=today),
+            classes=classes.list_response_class_choices(today),
+            routes=routes.suggest_units(ground, categories.get_current_category_names(), units=units, day=today),
             near=[
                 (one.thread.number, f"{one.thread.number} · {one.place.title} · {one.words.text[:40]}") for one in rows
             ],
@@ -141,20 +155,22 @@ class VoiceActions:
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         into, by = parse_register_number(data["number"]), self.viewer
-        joining.link(voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now)
+        joining.link_voice_to_matter(
+            voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
+        )
         said = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
         return said, reverse("voice:matter_desk", args=[into])
 
     def _answer_directly(self, data: dict[str, Any]) -> tuple[str, str]:
-        intake.answer(number=self.number, text=data["text"], by=self.viewer, now=self.now)
+        intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now)
         return _("%(number)s 已答复。") % {"number": self.number}, reverse("voice:pile")
 
     def _refer_elsewhere(self, data: dict[str, Any]) -> tuple[str, str]:
-        intake.refer(number=self.number, where=data["text"], by=self.viewer, now=self.now)
+        intake.refer_voice_elsewhere(number=self.number, where=data["text"], by=self.viewer, now=self.now)
         return _("%(number)s 已转外部门。") % {"number": self.number}, reverse("voice:pile")
 
     def _transfer_to_community(self, data: dict[str, Any]) -> tuple[str, str]:
-        whereabouts.hand_to(number=self.number, by=self.viewer, now=self.now, **data)
+        whereabouts.transfer_voice_to_community(number=self.number, by=self.viewer, now=self.now, **data)
         return _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}, reverse("voice:pile")
 
     def _build_triage_actions(self) -> dict[str, Action]:
@@ -189,20 +205,20 @@ class VoiceActions:
             "link": settle(
                 _("归入已有事项"),
                 self._wrap_triage_step(self._link_to_matter),
-                lambda *sent: LinkForm(*sent, same=self.same),
+                lambda *sent: LinkVoiceForm(*sent, same=self.same),
                 frequent=True,
                 note=_("办理时限按最早的一条算；办结以后也回访这位反映人。"),
                 icon="merge",
             ),
-            "answer": with_sentences(self.request, answer),
+            "answer": with_saved_replies(self.request, answer),
             "elsewhere": settle(
                 _("转其他社区"),
                 self._wrap_triage_step(self._transfer_to_community),
-                partial(ElsewhereForm, communities=list_communities()),
+                partial(TransferVoiceForm, communities=list_communities()),
                 note=_("编号和时限不变，由那个社区接着办。"),
                 icon="send",
             ),
-            "refer": with_sentences(self.request, refer),
+            "refer": with_saved_replies(self.request, refer),
         }
 
     def build(self) -> dict[str, Action]:
@@ -213,7 +229,7 @@ class VoiceActions:
         if gate.has_permission(self.viewer, "voice.record", self.voice):
             actions["locate"] = Action(
                 _("补充位置"),
-                lambda form: whereabouts.say_where(
+                lambda form: whereabouts.set_voice_location(
                     number=self.number, by=self.viewer, now=self.now, **form.cleaned_data
                 ),
                 partial(LocateForm, initial={"text": self.voice.where}),

@@ -15,18 +15,18 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions import intake, joining
-from mulin.apps.voice.desk.bulk import build_bulk_action, print_list, read_numbers
+from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.list_filters import build_place_filter
-from mulin.apps.voice.desk.old_addresses import update_old_query
-from mulin.apps.voice.desk.sentences import with_sentences
+from mulin.apps.voice.desk.old_addresses import translate_legacy_query
+from mulin.apps.voice.desk.sentences import with_saved_replies
 from mulin.apps.voice.forms import build_words_form
-from mulin.apps.voice.forms.ticked import IntoForm
+from mulin.apps.voice.forms.ticked import BulkLinkForm
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.models.voices import STAFF_CHANNELS
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.disclosures import disclosed_by
-from mulin.apps.voice.table import waiting_table
+from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.table import iter_waiting_voice_rows
 from mulin.core import gate
 from mulin.core.fields import TokenForm
 from mulin.core.language import format_deadline
@@ -54,7 +54,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path", "words": "words__text"}
 
 
-def _build_words(voice: Any) -> Cell:
+def _build_words_cell(voice: Any) -> Cell:
     number, same = voice.thread.number, getattr(voice, "same", 1)
     tags = [(_("相同的 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
     tags += [(_("热线工单"), "lake")] if voice.ticket else []
@@ -63,12 +63,12 @@ def _build_words(voice: Any) -> Cell:
     return Cell(text, href=reverse("voice:voice_desk", args=[number]), note=number, tags=tuple(tags))
 
 
-def _build_place(voice: Voice) -> Cell:
+def _build_place_cell(voice: Voice) -> Cell:
     community = get_community_title(voice.place_path)
     return Cell(voice.place.title, note="" if community == voice.place.title else community)
 
 
-def _build_bulk(request: Request) -> dict[str, BulkAction]:
+def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     by = request.viewer
 
     def link(rows: Sequence[Voice]) -> Action:
@@ -76,8 +76,8 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
             request,
             rows,
             _("归入已有事项"),
-            IntoForm,
-            lambda one, data, now: joining.link(
+            BulkLinkForm,
+            lambda one, data, now: joining.link_voice_to_matter(
                 voice=one, matter=data["number"], reason=data["reason"], by=by, now=now
             ),
             note=_("这几条都归入那个事项，办理时限按最早的一条算。"),
@@ -89,10 +89,10 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
             rows,
             _("批量答复"),
             build_words_form(_("答复内容（不公开）")),
-            lambda one, data, now: intake.answer(number=one, text=data["text"], by=by, now=now),
+            lambda one, data, now: intake.answer_voice_directly(number=one, text=data["text"], by=by, now=now),
             note=_("每位反映人凭回执看到同一段答复，这几条就此了结，不能撤回。"),
         )
-        return with_sentences(request, action)
+        return with_saved_replies(request, action)
 
     offered = {
         "open": ("matter.open", BulkAction(_("合并受理"), icon="inbox")),
@@ -104,14 +104,14 @@ def _build_bulk(request: Request) -> dict[str, BulkAction]:
     return {name: bulk for name, (verb, bulk) in offered.items() if by.can_somewhere(verb)}
 
 
-def _open_as_one(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
+def _redirect_to_joint_opening(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     """Redirect to the oldest ticked voice's form for opening a matter, with the others ticked to join it."""
     first, *rest = (row.thread.number for row in sorted(rows, key=lambda row: row.pk))
-    query = {"do": "open", "together": rest[: voices.TOGETHER]}
+    query = {"do": "open", "together": rest[: voices.MAX_NUMBERS_IN_URL]}
     return redirect(reverse("voice:voice_desk", args=[first], query=query))
 
 
-def _offer_slips(request: Request, rows: Sequence[Voice]) -> HttpResponse:
+def _show_receipt_print_page(request: Request, rows: Sequence[Voice]) -> HttpResponse:
     if not request.viewer.can_somewhere("voice.record"):
         raise Http404
     unprinted = [row.thread.number for row in rows if row.slip_printed_at is None]
@@ -129,28 +129,34 @@ def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
         for row in rows
     ]
     columns = {_("编号"): 4, _("诉求内容"): 11, _("位置"): 3, _("受理时限"): 3}
-    discloses = disclosed_by(rows, gettext_noop("打印等处理的民声"), field="words")
-    return print_list(_("待受理诉求"), columns, rows, lines, discloses)
+    discloses = build_speaker_disclosure(rows, gettext_noop("打印等处理的民声"), field="words")
+    return render_ticked_rows_pdf(_("待受理诉求"), columns, rows, lines, discloses)
 
 
-PAGES = {"open": _open_as_one, "slips": _offer_slips, "print": _print_voices}  # bulk buttons without a form
+PAGES = {
+    "open": _redirect_to_joint_opening,
+    "slips": _show_receipt_print_page,
+    "print": _print_voices,
+}  # bulk buttons without a form
 
 
 @declare_page_access(verb="voice.read", post=True)
-def pile(request: Request) -> HttpResponse:
+def list_waiting_voices(request: Request) -> HttpResponse:
     """List the waiting voices, one row per identical text; a bulk form acts on the voices that its page showed."""
-    update_old_query(request, OLD_SORTS)
+    translate_legacy_query(request, OLD_SORTS)
     viewer, now, name = request.viewer, timezone.now(), get_requested_action(request)
     waiting = (
-        gate.filter_visible(voices.waiting(viewer), viewer, "list").defer(None).annotate(ground_path=voices.GROUND)
+        gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
+        .defer(None)
+        .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     )
-    ticked = voices.ticked(viewer, read_numbers(request), heaps=request.method != "POST")
-    ticked = ticked.annotate(ground_path=voices.GROUND)
+    ticked = voices.list_ticked_voices(viewer, read_ticked_numbers(request), heaps=request.method != "POST")
+    ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     if name in PAGES:
-        found = list(ticked[: voices.A_RUN])
+        found = list(ticked[: voices.MAX_BATCH_SIZE])
         return PAGES[name](request, found) if found else redirect_for_empty_selection(request, "n")
     if "n" in request.GET and request.method != "POST":
-        numbers = ticked.values_list("thread__number", flat=True)[: voices.A_RUN]
+        numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
     late = Q(due_at__lte=now)
     first = waiting.filter(viewer.build_scope_filter("matter.open")).values_list("thread__number", flat=True).first()
@@ -159,10 +165,10 @@ def pile(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("诉求受理"),
         subtitle=_("受理时限最近的在最上面"),
-        rows=waiting if name else voices.fold_same_words(waiting),
+        rows=waiting if name else voices.collapse_identical_voices(waiting),
         columns=[
-            Column(_("诉求内容"), _build_words, sort="words__text"),
-            Column(_("位置"), _build_place, sort="place_path"),
+            Column(_("诉求内容"), _build_words_cell, sort="words__text"),
+            Column(_("位置"), _build_place_cell, sort="place_path"),
             grids.build_column(),
             Column(_("来源"), "staff_channel", sort="channel"),
             Column(_("登记时间"), "recorded_at", sort="thread__number"),
@@ -182,12 +188,12 @@ def pile(request: Request) -> HttpResponse:
         ],
         key="thread__number",
         tick_name="n",
-        bulk=_build_bulk(request),
+        bulk=_build_bulk_actions(request),
         primary=Link(_("逐条受理"), in_turn, "arrow-right") if in_turn else "",
         links=[Link(_("常用语"), reverse("voice:sentences"))],
         export=Export(
-            lambda rows: disclosed_by(rows, gettext_noop("导出等处理的民声"), field="words"),
-            waiting_table,
+            lambda rows: build_speaker_disclosure(rows, gettext_noop("导出等处理的民声"), field="words"),
+            iter_waiting_voice_rows,
             ticked if "n" in request.GET else waiting,
         ),
         empty=_("没有待受理的诉求"),

@@ -13,15 +13,15 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
-from mulin.apps.voice.desk.old_addresses import name_action
+from mulin.apps.voice.desk.old_addresses import set_requested_action
 from mulin.apps.voice.desk.voice_actions import IN_TURN, VoiceActions
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import history
-from mulin.apps.voice.queries.from_speakers import from_her
-from mulin.apps.voice.queries.requests import sent_with
-from mulin.apps.voice.queries.tickets import build_replies
-from mulin.apps.voice.queries.timeline import OF_A_VOICE, story
-from mulin.apps.voice.queries.voices import read_answer
+from mulin.apps.voice.queries.from_speakers import list_voice_supplements
+from mulin.apps.voice.queries.requests import describe_open311_data
+from mulin.apps.voice.queries.tickets import build_ticket_replies
+from mulin.apps.voice.queries.timeline import VOICE_EVENT_TYPES, build_thread_history
+from mulin.apps.voice.queries.voices import read_direct_answer
 from mulin.core import gate
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
@@ -29,10 +29,10 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
 
-NO_WAYS = ("locate", "ticket", "ticket_reply")  # actions that do not end the waiting
+NON_TRIAGE_ACTIONS = ("locate", "ticket", "ticket_reply")  # actions that do not end the waiting
 
 
-def find_voice(viewer: Viewer, number: str) -> Voice:
+def get_staff_voice_or_404(viewer: Viewer, number: str) -> Voice:
     """Return the voice with this number if the viewer is staff of its place, or raise `Http404`."""
     rows = Voice.objects.select_related(
         "thread", "words", "place", "spot", "speaker", "speaker_group", "spoken_by", "posted__key", "petition"
@@ -43,28 +43,28 @@ def find_voice(viewer: Viewer, number: str) -> Voice:
     return voice
 
 
-def _find_matter(voice: Voice) -> Matter | None:
+def _find_linked_matter(voice: Voice) -> Matter | None:
     linked = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread")
     return None if voice.state == Voice.State.WAITING else linked.first()
 
 
 def _build_context(viewer: Viewer, voice: Voice, matter: Matter | None, now: datetime) -> dict[str, Any]:
     stands = voice.state != Voice.State.MISTAKE  # else there is nobody to ring and no slip to hand out
-    lines = [line for line in story(voice.thread, unabridged=True) if line.verb in OF_A_VOICE]
-    answer = read_answer(voice) if voice.state == Voice.State.ANSWERED else ""
+    lines = [line for line in build_thread_history(voice.thread, unabridged=True) if line.verb in VOICE_EVENT_TYPES]
+    answer = read_direct_answer(voice) if voice.state == Voice.State.ANSWERED else ""
     lines = [replace(line, text=answer) if line.verb == "answered" else line for line in lines]
-    added = from_her(voice, matter)
-    items = [*history.describe_entries(lines), *history.describe_additions(added, linked=False)]
+    added = list_voice_supplements(voice, matter)
+    items = [*history.build_entry_timeline(lines), *history.build_supplement_timeline(added, linked=False)]
     return {
         "voice": voice,
         "matter": matter,
         "records": stands and gate.has_permission(viewer, "voice.record", voice),
         "rings": stands and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice),
-        "sent": sent_with(voice),
+        "sent": describe_open311_data(voice),
         "added": added,
         "timeline": history.sort_newest_first(items),
         "due": build_deadline_cell(voice.due_at, now),
-        "reply": next(build_replies([voice])) if voice.ticket else None,
+        "reply": next(build_ticket_replies([voice])) if voice.ticket else None,
         "print_form": TokenForm(),
     }
 
@@ -80,11 +80,11 @@ def build_voice_record(viewer: Viewer, voice: Voice, now: datetime, **more: Any)
         group_post=number,
         facts="voice/voice_side.html",
         dated=voice,
-        context=lambda: _build_context(viewer, voice, _find_matter(voice), now) | more,
+        context=lambda: _build_context(viewer, voice, _find_linked_matter(voice), now) | more,
     )
 
 
-def _list_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
+def _list_voice_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
     args = [voice.thread.number]
     if voice.state == Voice.State.WAITING and gate.has_permission(viewer, "matter.open", voice):
         yield Link(_("登记为信访事项"), reverse("voice:petition_new", args=args), "scale", _("其他处理方式"))
@@ -101,7 +101,7 @@ def _list_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
 def _find_next_step(viewer: Viewer, voice: Voice) -> str | Link:
     if hasattr(voice, "petition") and gate.has_permission(viewer, "matter.steer", voice.petition):
         return Link(_("办理信访事项"), reverse("voice:petition_desk", args=[voice.thread.number]), "scale")
-    matter = _find_matter(voice)
+    matter = _find_linked_matter(voice)
     return (
         Link(_("打开事项"), reverse("voice:matter_desk", args=[matter.thread.number]), "arrow-right")
         if matter
@@ -109,25 +109,29 @@ def _find_next_step(viewer: Viewer, voice: Voice) -> str | Link:
     )
 
 
-def _list_other_ways(actions: dict[str, Action], shown: str) -> list[tuple[str, object]]:
-    return [(name, one.label) for name, one in actions.items() if one.offered and name not in {shown, *NO_WAYS}]
+def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[tuple[str, object]]:
+    return [
+        (name, one.label) for name, one in actions.items() if one.offered and name not in {shown, *NON_TRIAGE_ACTIONS}
+    ]
 
 
 @declare_page_access(verb="voice.read", post=True)
 def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a voice and its actions; when going through the list in turn, open the acceptance form (受理) at once."""
     viewer, now = request.viewer, timezone.now()
-    voice = find_voice(viewer, number)
+    voice = get_staff_voice_or_404(viewer, number)
     ways = VoiceActions(request, voice, now)
     actions = ways.build()
     if what and (what in actions or request.method == "POST"):
-        name_action(request, what)
+        set_requested_action(request, what)
     direct = ways.waits and ways.may_open and (ways.back == IN_TURN or "together" in request.GET)
     name = get_requested_action(request) or ("open" if direct else "")
     in_turn = {"in_turn": True, "back": IN_TURN, "following": ways.following} if ways.back == IN_TURN else {}
-    record = build_voice_record(viewer, voice, now, ways=ways, other_ways=_list_other_ways(actions, name), **in_turn)
+    record = build_voice_record(
+        viewer, voice, now, ways=ways, other_ways=_list_other_triage_actions(actions, name), **in_turn
+    )
     if direct and name == "open":
         return serve_action(request, record, actions[name], name)
     return serve_record(
-        request, record, actions, next_step=_find_next_step(viewer, voice), links=_list_links(viewer, voice)
+        request, record, actions, next_step=_find_next_step(viewer, voice), links=_list_voice_links(viewer, voice)
     )

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
-from mulin.apps.voice.forms import LineForm
-from mulin.apps.voice.rules.doors import doors_in
+from mulin.apps.voice.forms import IntakeForm
+from mulin.apps.voice.rules.doors import find_door_numbers
 from mulin.core.access.person_lookup import (
     find_people_by_card_or_initials,
     find_people_by_typed_text,
@@ -29,10 +29,10 @@ class Unclear(Exception):  # noqa: N818 - not a fault: a question back
     """The name and door do not identify the speaker; the form asks the worker to pick one."""
 
 
-class _Asked(NamedTuple):
+class _NameLookup(NamedTuple):
     """A name field of the intake form, with the hidden field that asks which person is meant."""
 
-    form: LineForm
+    form: IntakeForm
     field: str
     question: str
     home: Place
@@ -53,7 +53,7 @@ class _Asked(NamedTuple):
         return which.build_none_of_them_answer(self.name, self.form.cleaned_data["door"])
 
 
-def who_spoke(form: LineForm, place: Place, viewer: Viewer, now: datetime) -> Speaker:
+def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: datetime) -> Speaker:
     """Return the speaker for a typed name: a unit, the chosen person, the resident at that door, or a new one.
 
     Who speaks for somebody else is kept beside her whose words they are.
@@ -69,16 +69,16 @@ def who_spoke(form: LineForm, place: Place, viewer: Viewer, now: datetime) -> Sp
     unit = find_unit_by_name(name, place)
     if unit is not None:
         return Speaker(group=unit, phone=phone)
-    here = _person(_Asked(form, "name", "person", place), viewer, now, phone)
+    here = _resolve_or_add_person(_NameLookup(form, "name", "person", place), viewer, now, phone)
     if not form.cleaned_data.get("for_whom"):
         return Speaker(person=here, phone=phone)
-    hers = _person(_Asked(form, "for_whom", "for_person", place), viewer, now)
+    hers = _resolve_or_add_person(_NameLookup(form, "for_whom", "for_person", place), viewer, now)
     return Speaker(person=hers, phone=phone, through=None if hers == here else here)
 
 
-def _person(asked: _Asked, viewer: Viewer, now: datetime, phone: str = "") -> Person:
+def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
     new = which.is_none_of_them_answer(asked.answer, asked.name, asked.form.cleaned_data["door"])
-    person = None if new else _known(asked, viewer)
+    person = None if new else _find_known_person(asked, viewer)
     if person is None:
         found = find_or_add_person(name=asked.name, place=asked.home, phone=phone, by=viewer, now=now, another=new)
         person = found.person
@@ -88,9 +88,9 @@ def _person(asked: _Asked, viewer: Viewer, now: datetime, phone: str = "") -> Pe
     return person
 
 
-def _with_door(asked: _Asked, viewer: Viewer) -> tuple[list[Person], bool] | None:
+def _find_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
     """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
-    if find_scanned_or_typed_card(asked.name) or not any(doors_in(asked.name)):
+    if find_scanned_or_typed_card(asked.name) or not any(find_door_numbers(asked.name)):
         return None
     found, sure = find_people_by_typed_text(asked.name, viewer)
     if not sure or len(found) != 1:
@@ -98,10 +98,12 @@ def _with_door(asked: _Asked, viewer: Viewer) -> tuple[list[Person], bool] | Non
     return found, True
 
 
-def _known(asked: _Asked, viewer: Viewer) -> Person | None:
+def _find_known_person(asked: _NameLookup, viewer: Viewer) -> Person | None:
     """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
     try:
-        found, sure = _with_door(asked, viewer) or find_people_by_card_or_initials(asked.name, viewer, home=asked.home)
+        found, sure = _find_by_name_and_door(asked, viewer) or find_people_by_card_or_initials(
+            asked.name, viewer, home=asked.home
+        )
     except Refusal as no:
         asked.form.add_error(asked.field, str(no))
         raise Unclear from no

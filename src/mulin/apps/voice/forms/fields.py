@@ -9,26 +9,26 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext
 
-from mulin.apps.voice.actions.photos import MOST
-from mulin.apps.voice.actions.whereabouts import LONGEST
-from mulin.apps.voice.rules.words import fitting, tidy
+from mulin.apps.voice.actions.photos import MAX_PHOTOS
+from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH
+from mulin.apps.voice.rules.words import clean_limited_text, strip_unstorable_characters
 from mulin.core.fields import refusal_as_validation_error
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normal import collapse_whitespace as one_line
 
 UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
-TELL_HER = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
+TELL_SPEAKER_FIRST = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
 AnyForm = TypeVar("AnyForm", bound=forms.Form)
 
 
-def apart(form: AnyForm, name: str) -> AnyForm:
+def prefix_form_ids(form: AnyForm, name: str) -> AnyForm:
     """Prefix a form's HTML ids, so that labels point to the right fields when a page has several forms."""
     form.auto_id = f"{name}_%s"
     return form
 
 
-def same_label(count: int) -> str:
+def format_identical_voices_label(count: int) -> str:
     """Return the label of the checkbox that also links voices with identical text."""
     return ngettext("连同另外 %(n)s 条一字不差的，一起归进去", "连同另外 %(n)s 条一字不差的，一起归进去", count) % {
         "n": count
@@ -53,13 +53,13 @@ class NameField(forms.CharField):
 class WordsField(forms.CharField):
     """A free-text field without `maxlength`, with which a browser would silently cut pasted text."""
 
-    def __init__(self, *, fit: Callable[[str], str] = fitting, **kwargs: Any) -> None:
+    def __init__(self, *, fit: Callable[[str], str] = clean_limited_text, **kwargs: Any) -> None:
         super().__init__(**({"widget": forms.Textarea(attrs={"rows": 4})} | kwargs))
         self.fit = fit
 
     def to_python(self, value: Any) -> str:
         """Return the text without characters that cannot be stored."""
-        return super().to_python(tidy(value) if isinstance(value, str) else value) or ""
+        return super().to_python(strip_unstorable_characters(value) if isinstance(value, str) else value) or ""
 
     def validate(self, value: Any) -> None:
         """Reject text that is too long, with the length rule's own message."""
@@ -68,18 +68,18 @@ class WordsField(forms.CharField):
             self.fit(value)
 
 
-def her_photos() -> PhotosField:
+def build_resident_photos_field() -> PhotosField:
     """Build the optional field in which a resident attaches up to three photos."""
     return PhotosField(
         label=_("照片（最多三张）"),
         required=False,
-        most=MOST,
+        most=MAX_PHOTOS,
         help_text=_("社区和办事的单位看得到，不公开。"),
         widget=ManyFilesInput(attrs={"accept": "image/*"}),
     )
 
 
-class WhereField(forms.CharField):
+class LocationField(forms.CharField):
     """A field for a problem's location, without `maxlength`, with which a browser would cut pasted text."""
 
     def __init__(self, **kwargs: Any) -> None:
@@ -95,7 +95,7 @@ class WhereField(forms.CharField):
         """Reject a location that is too long, with the length rule's own message."""
         super().validate(value)
         with refusal_as_validation_error("long"):
-            fitting(value, LONGEST)
+            clean_limited_text(value, MAX_LOCATION_LENGTH)
 
 
 class UnitField(forms.ChoiceField):

@@ -7,16 +7,16 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import TELL_HER, UNIT_READS, WordsField, her_photos
+from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, UNIT_READS, WordsField, build_resident_photos_field
 from mulin.apps.voice.models import Evaluation, Matter
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.fields import MomentField, TokenForm
 from mulin.core.recording_field import RecordingField
 
-SATISFIED = [(5, _("很满意")), (4, _("满意")), (3, _("一般")), (2, _("不满意")), (1, _("很不满意"))]
+SATISFACTION_CHOICES = [(5, _("很满意")), (4, _("满意")), (3, _("一般")), (2, _("不满意")), (1, _("很不满意"))]
 
 
-class JudgeForm(TokenForm):
+class EvaluationForm(TokenForm):
     """A speaker's evaluation (请您评一评): solved, heard, satisfaction, and an optional comment."""
 
     solved = forms.ChoiceField(
@@ -28,7 +28,7 @@ class JudgeForm(TokenForm):
     satisfied = forms.TypedChoiceField(
         label=_("您满意吗？"),
         coerce=int,
-        choices=SATISFIED,
+        choices=SATISFACTION_CHOICES,
         widget=forms.RadioSelect,
     )
     comment = WordsField(
@@ -38,7 +38,7 @@ class JudgeForm(TokenForm):
         help_text=UNIT_READS,
     )
     recording = RecordingField()
-    photos = her_photos()
+    photos = build_resident_photos_field()
 
     def add_explained_help_text(self, matter: Matter | None) -> None:
         """Explain what the two answers mean when the unit has said that the matter cannot be done."""
@@ -48,7 +48,7 @@ class JudgeForm(TokenForm):
             )
 
 
-class JudgeForHerForm(JudgeForm):
+class StaffEvaluationForm(EvaluationForm):
     """The form in which a worker records an evaluation given by phone or at the counter."""
 
     how = forms.ChoiceField(
@@ -59,11 +59,11 @@ class JudgeForHerForm(JudgeForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["comment"].help_text = TELL_HER
+        self.fields["comment"].help_text = TELL_SPEAKER_FIRST
         del self.fields["recording"]
 
 
-class RungForm(TokenForm):
+class CallAttemptForm(TokenForm):
     """A form for a call that produced no evaluation; the submit button gives the reason."""
 
     again_at = MomentField(label=_("约好什么时候再打"), required=False)

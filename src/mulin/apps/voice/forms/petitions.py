@@ -13,11 +13,11 @@ from mulin.apps.voice.rules import petition as rules
 from mulin.core.fields import DayField, TokenForm, WholeNumberField
 
 
-def _text(label: Any, *, required: bool = True) -> forms.CharField:
+def _build_textarea_field(label: Any, *, required: bool = True) -> forms.CharField:
     return forms.CharField(label=label, required=required, max_length=3000, widget=forms.Textarea(attrs={"rows": 4}))
 
 
-class AsideForm(forms.Form):
+class RecusalForm(forms.Form):
     """A form for recusing the staff who have an interest in a petition."""
 
     title = _("登记回避")
@@ -33,47 +33,47 @@ class AsideForm(forms.Form):
         self.fields["aside"].choices = list(staff.items())  # type: ignore[attr-defined]
 
 
-class AcceptForm(TokenForm):
+class AcceptPetitionForm(TokenForm):
     """A form for the letter that accepts a petition."""
 
     title = _("出具受理告知书")
-    text = _text(_("还要告诉信访人什么"), required=False)
+    text = _build_textarea_field(_("还要告诉信访人什么"), required=False)
 
 
-class DeclineForm(TokenForm):
+class DeclinePetitionForm(TokenForm):
     """A form for the letter that declines a petition."""
 
     title = _("出具不予受理告知书")
-    text = _text(_("不予受理的理由"))
+    text = _build_textarea_field(_("不予受理的理由"))
     authority = forms.CharField(label=_("应当向哪个机关提出"), max_length=80)
 
 
-class ExtendForm(TokenForm):
+class ExtendPetitionForm(TokenForm):
     """A form for the letter that extends a petition's deadline."""
 
     title = _("出具延期办理告知书")
     days = WholeNumberField(label=_("延长几天"), min_value=1, max_value=rules.STATUTORY.extra_days)
-    text = _text(_("延期的理由"))
+    text = _build_textarea_field(_("延期的理由"))
     authority = forms.CharField(label=_("哪位负责人批准的（写职务）"), max_length=80)
 
 
-class AnswerForm(TokenForm):
+class AnswerPetitionForm(TokenForm):
     """A form for the written decision on a petition."""
 
     title = _("出具处理意见书")
-    text = _text(_("查明的情况、处理意见和依据"))
+    text = _build_textarea_field(_("查明的情况、处理意见和依据"))
     authority = forms.CharField(label=_("不服的，向哪个上一级机关请求复查"), max_length=80)
 
 
-class ServeForm(TokenForm):
+class ServeLetterForm(TokenForm):
     """A form for recording when and how a letter was served."""
 
     title = _("登记送达")
     on = DayField(label=_("送达日期"), initial=timezone.localdate)
-    way = forms.ChoiceField(label=_("送达方式"), choices=list(rules.WAYS.items()), widget=forms.RadioSelect)
+    way = forms.ChoiceField(label=_("送达方式"), choices=list(rules.SERVICE_METHODS.items()), widget=forms.RadioSelect)
 
 
-class LimitsForm(forms.Form):
+class PetitionLimitsForm(forms.Form):
     """A form for local petition time limits from a date on."""
 
     tell_days = WholeNumberField(label=_("几天内告知是否受理"), min_value=1)
@@ -84,9 +84,9 @@ class LimitsForm(forms.Form):
 
 
 STEPS: dict[str, type[TokenForm]] = {
-    rules.ACCEPTED: AcceptForm,
-    rules.DECLINED: DeclineForm,
-    rules.EXTENDED: ExtendForm,
-    rules.ANSWERED: AnswerForm,
-    rules.SERVED: ServeForm,
+    rules.ACCEPTED: AcceptPetitionForm,
+    rules.DECLINED: DeclinePetitionForm,
+    rules.EXTENDED: ExtendPetitionForm,
+    rules.ANSWERED: AnswerPetitionForm,
+    rules.SERVED: ServeLetterForm,
 }

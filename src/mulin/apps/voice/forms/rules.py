@@ -14,26 +14,26 @@ from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 
 
-class _Count(WholeNumberField):
+class _CountField(WholeNumberField):
     """A field for a whole number from 0 to 9999."""
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(min_value=0, max_value=9999, **kwargs)
 
 
-class ClassForm(forms.Form):
+class ResponseClassForm(forms.Form):
     """A form for a new version of a response class."""
 
     name = forms.CharField(label=_("名称"), max_length=40)
     name_en = forms.CharField(label=_("英文名"), max_length=40, required=False)
-    hours = _Count(label=_("多少小时"), help_text=_("小时、天、工作日，填一个就行，另外两个写 0。"))
-    days = _Count(label=_("多少天"))
-    working_days = _Count(label=_("多少个工作日"))
-    pause_days = _Count(label=_("最多挂起天数"))
-    promise_days = _Count(label=_("最远承诺天数"), initial=60, help_text=_("承诺得更晚，要社区同意才算。"))
-    tell_community = _Count(label=_("逾期多少小时报给社区"))
-    tell_office = _Count(label=_("逾期多少小时报给街道"))
-    tell_leaders = _Count(label=_("逾期多少小时报给街道领导班子"))
+    hours = _CountField(label=_("多少小时"), help_text=_("小时、天、工作日，填一个就行，另外两个写 0。"))
+    days = _CountField(label=_("多少天"))
+    working_days = _CountField(label=_("多少个工作日"))
+    pause_days = _CountField(label=_("最多挂起天数"))
+    promise_days = _CountField(label=_("最远承诺天数"), initial=60, help_text=_("承诺得更晚，要社区同意才算。"))
+    tell_community = _CountField(label=_("逾期多少小时报给社区"))
+    tell_office = _CountField(label=_("逾期多少小时报给街道"))
+    tell_leaders = _CountField(label=_("逾期多少小时报给街道领导班子"))
     starts_on = DayField(label=_("生效日期"))
     source = forms.CharField(
         label=_("依据"),
@@ -42,10 +42,10 @@ class ClassForm(forms.Form):
     )
 
 
-class LeastForm(forms.Form):
+class MinimumSampleForm(forms.Form):
     """A form for the smallest number of cases for which a percentage is shown."""
 
-    least = _Count(label=_("少于多少件不算比例"))
+    least = _CountField(label=_("少于多少件不算比例"))
     starts_on = DayField(label=_("生效日期"))
     source = forms.CharField(label=_("依据"), max_length=200)
 
@@ -66,7 +66,7 @@ class RouteForm(forms.Form):
     def __init__(self, *args: Any, places: QuerySet[Place], units: QuerySet[Group], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("所有的事")), *known.names().items()]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("所有的事")), *known.get_current_category_names().items()]  # type: ignore[attr-defined]
         self.fields["unit"].queryset = units  # type: ignore[attr-defined]
 
 

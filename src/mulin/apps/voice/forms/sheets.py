@@ -9,10 +9,10 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.voice.actions.own import Own
-from mulin.apps.voice.forms.fields import TELL_HER, WordsField
-from mulin.apps.voice.forms.judging import JudgeForm
-from mulin.apps.voice.forms.speaking import LineForm
+from mulin.apps.voice.actions.own import SpeakerAction
+from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, WordsField
+from mulin.apps.voice.forms.judging import EvaluationForm
+from mulin.apps.voice.forms.speaking import IntakeForm
 from mulin.apps.voice.models import Sheet
 from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.models import Place
@@ -20,7 +20,7 @@ from mulin.core.places.models import Place
 YES_NO = [("no", pgettext_lazy("answer", "不要")), ("yes", _("可以"))]
 
 
-class CodeForm(forms.Form):
+class SheetCodeForm(forms.Form):
     """The code at the foot of a paper form, typed or photographed."""
 
     code = forms.CharField(
@@ -38,7 +38,7 @@ class CodeForm(forms.Form):
     )
 
 
-class PrintForm(forms.Form):
+class PrintSheetsForm(forms.Form):
     """A form for choosing which paper form to print, for which community, and how many copies."""
 
     which = forms.ChoiceField(label=_("印哪张表"), choices=Sheet.Form.choices)
@@ -52,7 +52,7 @@ class PrintForm(forms.Form):
         self.fields["community"].queryset = communities  # type: ignore[attr-defined]
 
 
-class SaySheetForm(LineForm):
+class VoiceSheetForm(IntakeForm):
     """The intake form for a voice written on the paper sheet 说说心里话; the channel is always paper."""
 
     words_public = forms.ChoiceField(label=_("原话能不能公开"), choices=YES_NO, initial="no")
@@ -64,7 +64,7 @@ class SaySheetForm(LineForm):
             del self.fields[name]
 
 
-class JudgeSheetForm(JudgeForm):
+class EvaluationSheetForm(EvaluationForm):
     """A form for typing in an evaluation from the paper sheet 请您评一评."""
 
     number = forms.CharField(label=_("编号"), max_length=40)
@@ -77,19 +77,19 @@ class JudgeSheetForm(JudgeForm):
         del self.fields["photos"], self.fields["recording"]
 
 
-class OwnActForm(TokenForm):
+class SpeakerActionForm(TokenForm):
     """A form for choosing one of a speaker's actions on their own voice."""
 
-    what = forms.ChoiceField(label=_("本人要什么"), choices=Own.choices, widget=forms.RadioSelect)
+    what = forms.ChoiceField(label=_("本人要什么"), choices=SpeakerAction.choices, widget=forms.RadioSelect)
     text = WordsField(
         label=_("本人说的话"),
         required=False,
-        help_text=format_lazy("{} {}", _("补充几句、又出问题了，才要写。"), TELL_HER),
+        help_text=format_lazy("{} {}", _("补充几句、又出问题了，才要写。"), TELL_SPEAKER_FIRST),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
 
 
-class OwnSheetForm(OwnActForm):
+class SpeakerActionSheetForm(SpeakerActionForm):
     """A form for typing in a speaker's action from a paper sheet, with the voice's number."""
 
     number = forms.CharField(label=_("编号"), max_length=40)

@@ -11,13 +11,13 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.forms.fields import (
     UNIT_READS,
+    LocationField,
     NameField,
-    WhereField,
     WordsField,
-    her_photos,
-    same_label,
+    build_resident_photos_field,
+    format_identical_voices_label,
 )
-from mulin.apps.voice.models import Channel, Kind
+from mulin.apps.voice.models import Channel, VoiceKind
 from mulin.core.fields import DayField, PhoneField, TokenForm
 from mulin.core.people.which import LONGEST_ANSWER
 from mulin.core.places.fields import DoorField
@@ -25,17 +25,25 @@ from mulin.core.places.models import Place
 from mulin.core.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_if_recorded
 
 # how it reaches a worker who takes it down; what is left writes its own way down
-TAKEN_DOWN = (Channel.COUNTER, Channel.PHONE, Channel.VISIT, Channel.TALK, Channel.BOX, Channel.PAPER, Channel.GROUP)
+STAFF_RECORDED_CHANNELS = (
+    Channel.COUNTER,
+    Channel.PHONE,
+    Channel.VISIT,
+    Channel.TALK,
+    Channel.BOX,
+    Channel.PAPER,
+    Channel.GROUP,
+)
 
 
-def ask_for_door(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
+def validate_door_if_at_home(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
     """Add a form error if the problem is in the speaker's home but no door number is given."""
     if "door" in form.fields and data.get("at_home") and not data.get("door", "").strip():
         form.add_error("door", _("要上门的人得知道是哪一家：请写门牌，像 3-201。"))
     return data
 
 
-class SayForm(TokenForm):
+class ResidentVoiceForm(TokenForm):
     """The form in which a resident submits a voice; a `known` resident is not asked for name and address."""
 
     community = forms.ModelChoiceField(
@@ -47,7 +55,7 @@ class SayForm(TokenForm):
         widget=TextareaBesideRecording(attrs={"rows": 6}),
         help_text=_("怎么说都行。原话只有社区工作人员看，您同意才会公开。"),
     )
-    where = WhereField()
+    where = LocationField()
     at_home = forms.BooleanField(label=_("就在我家里：要上门的人可以看到我的门牌"), required=False)
     door = DoorField(
         label=_("您家的门牌"),
@@ -55,10 +63,12 @@ class SayForm(TokenForm):
         dictated=True,
         help_text=_("像 3-201 这样写：3 幢 201 室。不公开；上面没有勾，办事的单位也看不到。"),
     )
-    photos = her_photos()
+    photos = build_resident_photos_field()
     name = NameField(label=_("怎么称呼您"), required=False, max_length=120)
     phone = PhoneField(help_text=_("只用来回您的话，办事的单位看不到。"), autocomplete="tel")
-    kind = forms.ChoiceField(label=_("这是"), choices=Kind.choices, initial=Kind.COMPLAINT, widget=forms.RadioSelect)
+    kind = forms.ChoiceField(
+        label=_("这是"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, widget=forms.RadioSelect
+    )
     words_public = forms.BooleanField(label=_("我同意把原话公开给大家看"), required=False)
 
     def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
@@ -72,10 +82,10 @@ class SayForm(TokenForm):
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""
-        return ask_for_door(self, super().clean() or {})
+        return validate_door_if_at_home(self, super().clean() or {})
 
 
-class SlipForm(forms.Form):
+class ReceiptForm(forms.Form):
     """A form for the number and secret printed on a receipt."""
 
     number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上面那一行，像 GH-2026-000123-7"))
@@ -104,12 +114,12 @@ def build_words_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
     return lambda *sent: WordsForm(*sent).set_text_label(label, readers)
 
 
-class MoreForm(WordsForm):
+class SupplementForm(WordsForm):
     """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
 
     text = WordsField(label=_("写在这里"), widget=TextareaBesideRecording(attrs={"rows": 3}))
     recording = RecordingField()
-    photos = her_photos()
+    photos = build_resident_photos_field()
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -117,22 +127,22 @@ class MoreForm(WordsForm):
         make_text_optional_if_recorded(self, "text")
 
 
-class UnitSayForm(WordsForm):
+class UnitVoiceForm(WordsForm):
     """The form in which a unit submits a voice of its own."""
 
     text = WordsField(label=_("要说的事（原话不公开）"), widget=forms.Textarea(attrs={"rows": 3}))
-    where = WhereField()
-    photos = her_photos()
+    where = LocationField()
+    photos = build_resident_photos_field()
 
 
-class LineForm(TokenForm):
+class IntakeForm(TokenForm):
     """The staff form for recording voices in a row; community, date and channel carry over to the next one."""
 
     community = forms.ModelChoiceField(
         label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
     heard_on = DayField(label=_("反映日期"))
-    channel = forms.ChoiceField(label=_("来源"), choices=[(one.value, one.label) for one in TAKEN_DOWN])
+    channel = forms.ChoiceField(label=_("来源"), choices=[(one.value, one.label) for one in STAFF_RECORDED_CHANNELS])
     door = DoorField(
         label=_("门牌"),
         required=False,
@@ -152,7 +162,7 @@ class LineForm(TokenForm):
         widget=forms.TextInput(attrs={"placeholder": _("本人说的就空着")}),
     )
     words = WordsField(label=_("诉求内容"), widget=forms.TextInput)
-    where = WhereField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
+    where = LocationField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
     at_home = forms.BooleanField(label=_("就在本人家里，同意告诉上门的人"), required=False)
     phone = PhoneField()
     person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
@@ -164,17 +174,17 @@ class LineForm(TokenForm):
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""
-        return ask_for_door(self, super().clean() or {})
+        return validate_door_if_at_home(self, super().clean() or {})
 
 
-class NumberForm(forms.Form):
+class NumberAndReasonForm(forms.Form):
     """A form for a register number and a reason."""
 
     number = forms.CharField(label=_("编号"), max_length=40)
     reason = forms.CharField(label=_("为什么"), max_length=200)
 
 
-class LinkForm(NumberForm):
+class LinkVoiceForm(NumberAndReasonForm):
     """A form for linking a voice to a matter, optionally with the voices of identical text."""
 
     same = forms.BooleanField(required=False, initial=True)
@@ -182,7 +192,7 @@ class LinkForm(NumberForm):
     def __init__(self, *args: Any, same: int = 0, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if same:
-            self.fields["same"].label = same_label(same)
+            self.fields["same"].label = format_identical_voices_label(same)
         else:
             self.fields["same"].widget = forms.HiddenInput()
             self.fields["same"].initial = None

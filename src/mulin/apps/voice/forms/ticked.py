@@ -9,14 +9,14 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.forms.fields import UnitField
-from mulin.apps.voice.forms.working import AskForm, WhyForm
+from mulin.apps.voice.forms.working import AssignUnitForm, PublicReasonForm
 from mulin.apps.voice.models import Matter
 from mulin.core.fields import TokenForm, refusal_as_validation_error
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.records.numbering import parse_register_number
 
 
-class IntoForm(TokenForm):
+class BulkLinkForm(TokenForm):
     """A form that names the matter to which the ticked voices are linked."""
 
     number = forms.CharField(label=_("归入哪个事项（编号）"), max_length=40)
@@ -31,11 +31,11 @@ class IntoForm(TokenForm):
         return number
 
 
-class MergeAllForm(TokenForm):
+class BulkMergeForm(TokenForm):
     """A form for choosing the matter that absorbs the others; the one due first is preselected, to avoid delay."""
 
     into = forms.ChoiceField(label=_("保留哪一件"), widget=forms.RadioSelect)
-    reason = WhyForm.base_fields["reason"]
+    reason = PublicReasonForm.base_fields["reason"]
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
         first = min((row for row in rows if row.due_at), key=lambda row: row.due_at or row.opened_at, default=rows[0])
@@ -51,18 +51,22 @@ class MergeAllForm(TokenForm):
         return super().clean()
 
 
-class AskAllForm(TokenForm):
+class BulkAssignForm(TokenForm):
     """A form for choosing a unit that can be assigned at the place of every ticked matter."""
 
     unit = UnitField(empty=_("请选一家"))
-    message = AskForm.base_fields["message"]
+    message = AssignUnitForm.base_fields["message"]
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
         super().__init__(*args)
         paths = [row.place_path for row in rows]
-        units = [unit for unit in list_units_for_place(paths[0]) if all(_near(unit.place_path, path) for path in paths)]
+        units = [
+            unit
+            for unit in list_units_for_place(paths[0])
+            if all(_paths_overlap(unit.place_path, path) for path in paths)
+        ]
         self.fields["unit"].offer(units)  # type: ignore[attr-defined]
 
 
-def _near(one: str, other: str) -> bool:
+def _paths_overlap(one: str, other: str) -> bool:
     return one.startswith(other) or other.startswith(one)

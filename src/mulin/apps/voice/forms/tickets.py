@@ -8,10 +8,10 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions.tickets import LONGEST_NUMBER, Ticket
-from mulin.apps.voice.forms.fields import NameField, WhereField, WordsField
+from mulin.apps.voice.actions.tickets import LONGEST_NUMBER, HotlineTicket
+from mulin.apps.voice.forms.fields import LocationField, NameField, WordsField
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.rules.clock import last_day
+from mulin.apps.voice.rules.clock import to_deadline_day
 from mulin.core.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
 from mulin.core.places.models import Place
 from mulin.core.records.days import ZONE, end_of_day
@@ -37,21 +37,21 @@ class TicketForm(TokenForm):
             self.add_error("due_on", _("写了几点，也请写上是哪一天。"))
         return data
 
-    def read_ticket(self) -> Ticket:
+    def read_ticket(self) -> HotlineTicket:
         """Return the ticket of a valid form."""
         data, day = self.cleaned_data, self.cleaned_data["due_on"]
         due = day and (datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of_day(day))
-        return Ticket(data["ticket"], due, data["handed_at"], data["confidential"])
+        return HotlineTicket(data["ticket"], due, data["handed_at"], data["confidential"])
 
 
-def describe_ticket(voice: Voice) -> dict[str, Any]:
+def build_ticket_initial(voice: Voice) -> dict[str, Any]:
     """Return a voice's ticket as the initial values of `TicketForm`."""
     due = voice.ticket_due_at
-    timed = due is not None and due != end_of_day(last_day(due))
+    timed = due is not None and due != end_of_day(to_deadline_day(due))
     return {
         "ticket": voice.ticket,
         "handed_at": voice.handed_at,
-        "due_on": last_day(due) if due else None,
+        "due_on": to_deadline_day(due) if due else None,
         "due_time": due.astimezone(ZONE).time() if due and timed else None,
         "confidential": voice.confidential,
     }
@@ -64,7 +64,7 @@ class NewTicketForm(TicketForm):
         label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
     words = WordsField(label=_("诉求内容"), widget=forms.Textarea(attrs={"rows": 4}))
-    where = WhereField(help_text="")
+    where = LocationField(help_text="")
     name = NameField(label=_("来电人"), required=False, max_length=120)
     phone = PhoneField()
     heard_at = MomentField(label=_("来电时间"), required=False)
@@ -75,7 +75,7 @@ class NewTicketForm(TicketForm):
         self.fields["community"].queryset = communities  # type: ignore[attr-defined]
 
 
-class ReplyForm(TokenForm):
+class TicketReplyForm(TokenForm):
     """A form for the worker's reply to the hotline."""
 
     text = WordsField(

@@ -10,15 +10,15 @@ from django import forms
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import PhotosField, UnitField, WhereField, same_label
-from mulin.apps.voice.queries.categories import Suggested, names
-from mulin.apps.voice.queries.routes import Suggestion
-from mulin.apps.voice.rules.pausing import PAUSES
+from mulin.apps.voice.forms.fields import LocationField, PhotosField, UnitField, format_identical_voices_label
+from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
+from mulin.apps.voice.queries.routes import UnitSuggestion
+from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.fields import DayField, TokenForm
 from mulin.core.places.models import Place
 
 
-def _told(suggested: Sequence[Suggested]) -> str:
+def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> str:
     """Return help text naming the suggested categories and their keywords, and whether one was preselected."""
     if not suggested:
         return ""
@@ -32,20 +32,20 @@ def _told(suggested: Sequence[Suggested]) -> str:
     return said + (gettext("第一个把握大，先替您选上了，请核对。") if suggested[0].sure else "")
 
 
-def _grouped(suggested: Sequence[Suggested]) -> list[tuple[Any, Any]]:
+def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
     """Return the category choices with the suggested ones in a group on top."""
-    first, every = {one.code: one.name for one in suggested}, names()
+    first, every = {one.code: one.name for one in suggested}, get_current_category_names()
     rest = [(code, name) for code, name in every.items() if code not in first]
     return [(_("看原话像是"), list(first.items())), (_("别的"), rest)] if first else rest
 
 
-def public_where() -> WhereField:
+def build_public_location_field() -> LocationField:
     """Build the field for a matter's public location, which must name no door."""
     said = _("写到楼栋或者大家都知道的地方；门牌不写在这里，要上门的人另外看得到。")
-    return WhereField(label=_("位置（公开）"), help_text=said)
+    return LocationField(label=_("位置（公开）"), help_text=said)
 
 
-class OpenForm(TokenForm):
+class OpenMatterForm(TokenForm):
     """The form in which a worker opens a matter from a voice."""
 
     title = forms.CharField(
@@ -54,7 +54,7 @@ class OpenForm(TokenForm):
     description = forms.CharField(
         label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 2}), max_length=4000
     )
-    where = public_where()
+    where = build_public_location_field()
     category = forms.ChoiceField(label=_("类别"), choices=[])
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
     ask = UnitField(required=False, empty=_("暂不派单"))
@@ -72,10 +72,10 @@ class OpenForm(TokenForm):
         *args: Any,
         units: Any,
         classes: list[tuple[str, str]],
-        routes: Mapping[str, Suggestion],
+        routes: Mapping[str, UnitSuggestion],
         near: Sequence[tuple[str, str]] = (),
         same: int = 0,
-        suggested: Sequence[Suggested] = (),
+        suggested: Sequence[CategorySuggestion] = (),
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
@@ -85,18 +85,18 @@ class OpenForm(TokenForm):
         else:
             del self.fields["together"]
         if same:
-            self.fields["same"].label = same_label(same)
+            self.fields["same"].label = format_identical_voices_label(same)
         else:
             del self.fields["same"]
-        self.fields["category"].help_text = _told(suggested)
-        if self.initial.get("category") in names():
+        self.fields["category"].help_text = _describe_category_suggestions(suggested)
+        if self.initial.get("category") in get_current_category_names():
             self.fields["category"].help_text = _("这是热线那边填的类别，请核对。")
         elif suggested and suggested[0].sure:
             self.initial.pop("category", None)  # one that has ended since
             self.fields["category"].initial = suggested[0].code
         self.fields["ask"].offer(units, [(self.ROUTED, _("按分工表派单"))])  # type: ignore[attr-defined]
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("请选一个")), *_grouped(suggested)]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any]:
         """Fill in the routed unit and its reason if routing was chosen, and default the description to the title."""
@@ -118,7 +118,7 @@ class HandOverForm(TokenForm):
         self.fields["unit"].offer(units)  # type: ignore[attr-defined]
 
 
-class TakeForm(forms.Form):
+class AnswerHandoverForm(forms.Form):
     """A form for accepting or refusing the handover of a matter."""
 
     agreed = forms.ChoiceField(
@@ -127,13 +127,13 @@ class TakeForm(forms.Form):
     text = forms.CharField(label=_("说明（公开）"), required=False, max_length=300)
 
 
-class AskForm(TokenForm):
+class AssignUnitForm(TokenForm):
     """A form for choosing the unit to which a matter is assigned."""
 
     unit = UnitField(empty=_("请选一家"))
     message = forms.CharField(label=_("派单说明（公开）"), required=False, max_length=300)
 
-    def __init__(self, *args: Any, units: Any, suggested: Suggestion, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, units: Any, suggested: UnitSuggestion, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.suggested = suggested
         field = self.fields["unit"]
@@ -147,12 +147,12 @@ class AskForm(TokenForm):
         return data
 
 
-class EditForm(forms.Form):
+class EditMatterForm(forms.Form):
     """A form for a matter's title, description and location, with the version on which the edit is based."""
 
     title = forms.CharField(label=_("标题（公开）"), max_length=60)
     description = forms.CharField(label=_("说明（公开）"), widget=forms.Textarea(attrs={"rows": 4}), max_length=4000)
-    where = public_where()
+    where = build_public_location_field()
     based_on = forms.IntegerField(widget=forms.HiddenInput)
 
 
@@ -173,7 +173,7 @@ class PromiseForm(_DueForm):
     field_order = ("key", "text", "due")
 
 
-class _WhichForm(forms.Form):
+class _CommitmentChoiceForm(forms.Form):
     """A base form that asks which commitment is meant, if there are several."""
 
     commitment = forms.TypedChoiceField(
@@ -188,7 +188,7 @@ class _WhichForm(forms.Form):
             del self.fields["commitment"]
 
 
-class DateForm(_WhichForm, TokenForm):
+class RescheduleForm(_CommitmentChoiceForm, TokenForm):
     """A form for a commitment's new due date and the reason."""
 
     due = DayField(label=_("新的日期"), planned=True, help_text=_("提前，马上就算；推后，要社区同意才算。"))
@@ -206,12 +206,12 @@ class PlanForm(_DueForm):
 class PauseForm(forms.Form):
     """A form for the reason and end date of a pause in a matter's clock."""
 
-    reason = forms.ChoiceField(label=_("理由"), choices=[*PAUSES.items()])
+    reason = forms.ChoiceField(label=_("理由"), choices=[*PAUSE_REASONS.items()])
     until = DayField(label=_("挂起到哪天"), planned=True)
     text = forms.CharField(label=_("具体情况（公开）"), max_length=300, required=False)
 
 
-class AgreeForm(_WhichForm):
+class ReviewExtensionForm(_CommitmentChoiceForm):
     """A form for approving or refusing a requested extension."""
 
     agreed = forms.ChoiceField(
@@ -229,7 +229,7 @@ class ExplainForm(forms.Form):
     ground = forms.CharField(label=_("依据（公开）"), max_length=500, help_text=_("哪条规定，或者什么实际情况"))
 
 
-class ReportForm(TokenForm):
+class ProgressForm(TokenForm):
     """A form for a progress note with photos."""
 
     text = forms.CharField(label=_("进展（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
@@ -259,10 +259,10 @@ class RecategoriseForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["category"].choices = [*names().items()]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [*get_current_category_names().items()]  # type: ignore[attr-defined]
 
 
-class WhyForm(forms.Form):
+class PublicReasonForm(forms.Form):
     """A form for the public reason for an action."""
 
     reason = forms.CharField(label=_("原因（公开）"), max_length=200)
@@ -273,7 +273,7 @@ class MergeForm(forms.Form):
 
     into = forms.ChoiceField(label=_("并入哪一件"), required=False, widget=forms.RadioSelect)
     number = forms.CharField(label=_("编号"), required=False, max_length=40)
-    reason = WhyForm.base_fields["reason"]
+    reason = PublicReasonForm.base_fields["reason"]
 
     def __init__(self, *args: Any, near: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -305,8 +305,8 @@ class SplitForm(forms.Form):
     """A form for choosing the voices to split off and describing their new matter."""
 
     voices = forms.MultipleChoiceField(label=_("哪几条是另一件事"), widget=forms.CheckboxSelectMultiple)
-    title = OpenForm.base_fields["title"]
-    description = OpenForm.base_fields["description"]
+    title = OpenMatterForm.base_fields["title"]
+    description = OpenMatterForm.base_fields["description"]
     category = forms.ChoiceField(label=_("类别"), choices=[])
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
     reason = forms.CharField(label=_("为什么要拆开（公开）"), max_length=200)
@@ -317,10 +317,10 @@ class SplitForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["voices"].choices = voices  # type: ignore[attr-defined]
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
-        self.fields["category"].choices = [*names().items()]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [*get_current_category_names().items()]  # type: ignore[attr-defined]
 
 
-class ElsewhereForm(forms.Form):
+class TransferVoiceForm(forms.Form):
     """A form for choosing the community to which a voice is transferred."""
 
     community = forms.ModelChoiceField(
@@ -338,5 +338,5 @@ class ElsewhereForm(forms.Form):
 class LocateForm(forms.Form):
     """A form for a problem's location as the speaker gave it to a worker."""
 
-    text = WhereField(help_text=_("先问过反映人：要去的单位看得到这一栏。"))
+    text = LocationField(help_text=_("先问过反映人：要去的单位看得到这一栏。"))
     at_home = forms.BooleanField(label=_("就在反映人家里，本人同意告诉要上门的人"), required=False)

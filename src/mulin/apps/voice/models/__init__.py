@@ -4,7 +4,7 @@ from mulin.apps.voice.models.categories import Category, Decision, Learnt
 from mulin.apps.voice.models.matters import CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
 from mulin.apps.voice.models.rules import RateRule, ResponseClass, Route
-from mulin.apps.voice.models.voices import Channel, Correction, Kind, Posted, Sheet, Voice
+from mulin.apps.voice.models.voices import Channel, Correction, Posted, Sheet, Voice, VoiceKind
 from mulin.apps.voice.models.wechat import WeChatLink, WeChatMessage
 
 __all__ = [
@@ -15,7 +15,6 @@ __all__ = [
     "Correction",
     "Decision",
     "Evaluation",
-    "Kind",
     "Learnt",
     "Matter",
     "Petition",
@@ -27,6 +26,7 @@ __all__ = [
     "Route",
     "Sheet",
     "Voice",
+    "VoiceKind",
     "VoiceLink",
     "WeChatLink",
     "WeChatMessage",

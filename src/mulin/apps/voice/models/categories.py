@@ -80,23 +80,23 @@ class Learnt(models.Model):
     @property
     def right_share(self) -> str:
         """Return, as a percentage, how often the first suggestion was right."""
-        return _percent(self.right)
+        return _format_thousandths(self.right)
 
     @property
     def three_share(self) -> str:
         """Return, as a percentage, how often the right category was among the first three suggestions."""
-        return _percent(self.right_of_three)
+        return _format_thousandths(self.right_of_three)
 
     @property
     def sure_share(self) -> str:
         """Return, as a percentage, how often the first suggestion led by the confidence margin."""
-        return _percent(self.sure)
+        return _format_thousandths(self.sure)
 
     @property
     def sure_right_share(self) -> str:
         """Return, as a percentage, how often a confident suggestion was right."""
-        return _percent(self.sure_right)
+        return _format_thousandths(self.sure_right)
 
 
-def _percent(thousandths: int) -> str:
+def _format_thousandths(thousandths: int) -> str:
     return f"{thousandths // 10}.{thousandths % 10} %"

@@ -9,8 +9,8 @@ from django.db import models
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules.tickets import leave_out_caller, mask_caller
-from mulin.apps.voice.rules.words import is_aloud
+from mulin.apps.voice.rules.tickets import mask_caller, redact_caller_details
+from mulin.apps.voice.rules.words import is_recording_placeholder
 
 
 class Channel(models.TextChoices):
@@ -31,10 +31,10 @@ class Channel(models.TextChoices):
     ACCOUNT = "account", _("公众号")
 
 
-OWN_HAND = (Channel.WEB, Channel.ACCOUNT)  # the speaker sent the words herself
+SELF_SUBMITTED_CHANNELS = (Channel.WEB, Channel.ACCOUNT)  # the speaker sent the words herself
 
 
-class Kind(models.TextChoices):
+class VoiceKind(models.TextChoices):
     """The kind of a voice: request for help, complaint, idea or praise."""
 
     NEED = "need", _("求助")
@@ -72,7 +72,7 @@ class Voice(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="voice")
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="voice")
-    kind = models.CharField(max_length=10, choices=Kind.choices, default=Kind.COMPLAINT)
+    kind = models.CharField(max_length=10, choices=VoiceKind.choices, default=VoiceKind.COMPLAINT)
     channel = models.CharField(max_length=10, choices=Channel.choices)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="voices")
     place_path = models.CharField(max_length=120, db_index=True)
@@ -144,12 +144,12 @@ class Voice(models.Model):
     def shown_words(self) -> str:
         """Return the words for a staff page, without the name of a caller who was marked confidential later."""
         text = self.words.text
-        return leave_out_caller(text, self.speaker_name, self.speaker_phone) if self.confidential else text
+        return redact_caller_details(text, self.speaker_name, self.speaker_phone) if self.confidential else text
 
     @property
     def only_aloud(self) -> bool:
         """Return whether the voice is only an audio recording, without typed text."""
-        return is_aloud(self.words.text)
+        return is_recording_placeholder(self.words.text)
 
     def find_recording(self) -> object:
         """Return the uuid of the recording sent with the original voice, or None."""
@@ -177,7 +177,7 @@ class Voice(models.Model):
     @property
     def by_another_hand(self) -> bool:
         """Return whether somebody else recorded the words, so that the speaker may confirm them."""
-        return self.channel not in OWN_HAND
+        return self.channel not in SELF_SUBMITTED_CHANNELS
 
 
 STAFF_CHANNELS: dict[str, str | Promise] = {

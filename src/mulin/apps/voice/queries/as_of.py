@@ -15,83 +15,87 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast, Coalesce
 
 from mulin.apps.voice.models import Matter, Round
-from mulin.apps.voice.queries.counted import once
-from mulin.apps.voice.rules.matter import LIVE, fold
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.rules.matter import LIVE, fold_matter_entries
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import group_entries_by_thread
 
-Late = dict[int, tuple[datetime, str]]
+OverdueByThread = dict[int, tuple[datetime, str]]
 
 
-def _fact(entries: QuerySet[Entry], name: str) -> Subquery:
+def _select_first_payload_value(entries: QuerySet[Entry], name: str) -> Subquery:
     """Return a subquery for one payload value of the first of these entries."""
     return Subquery(entries.annotate(fact=KeyTextTransform(name, Cast("payload", JSONField()))).values("fact")[:1])
 
 
-def result(until: datetime) -> Combinable:
+def select_round_result_at(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recurrences and merges."""
     later = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__gte=until)
     ended = Entry.objects.filter(thread__matter=OuterRef("matter"), verb="settled", at__lt=until).order_by("-seq")
     return Case(
-        When(Q(Exists(later), result=Result.AGAIN), then=_fact(ended, "outcome")),
-        When(result=Result.MERGED, ended_at__gte=until, then=Value(str(Result.RUNNING))),
+        When(Q(Exists(later), result=RoundResult.AGAIN), then=_select_first_payload_value(ended, "outcome")),
+        When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
         output_field=CharField(),
     )
 
 
-def merged(until: datetime) -> Exists:
+def match_merged_before(until: datetime) -> Exists:
     """Return the condition that a matter had been merged into another before a moment."""
-    return Exists(Round.objects.filter(matter=OuterRef("pk"), result=Result.MERGED, ended_at__lt=until))
+    return Exists(Round.objects.filter(matter=OuterRef("pk"), result=RoundResult.MERGED, ended_at__lt=until))
 
 
-def category(until: datetime, matter: str = "") -> Combinable:
+def select_category_at(until: datetime, matter: str = "") -> Combinable:
     """Return an expression for a matter's category at a past moment; `matter` is the lookup path to the matter."""
     thread = f"{matter}__thread" if matter else "thread"
     changed = Entry.objects.filter(thread=OuterRef(thread), verb="recategorised", at__gte=until).order_by("seq")
-    return Coalesce(_fact(changed, "was"), F(f"{matter}__category" if matter else "category"), output_field=CharField())
+    return Coalesce(
+        _select_first_payload_value(changed, "was"),
+        F(f"{matter}__category" if matter else "category"),
+        output_field=CharField(),
+    )
 
 
-def place(until: datetime) -> Combinable:
+def select_voice_place_at(until: datetime) -> Combinable:
     """Return an expression for a voice's place at a past moment, before any later transfer."""
     gone = Entry.objects.filter(thread=OuterRef("thread"), verb="passed_on", at__gte=until).order_by("seq")
-    return Coalesce(_fact(gone, "from"), F("place_path"), output_field=CharField())
+    return Coalesce(_select_first_payload_value(gone, "from"), F("place_path"), output_field=CharField())
 
 
-def late(until: datetime) -> Late:
+def find_overdue_at(until: datetime) -> OverdueByThread:
     """Return the deadline and holder of each matter overdue at a moment, by thread, folded from its entries."""
-    return late_at([until])[0]
+    return find_overdue_at_each([until])[0]
 
 
-def late_at(ends: Sequence[datetime]) -> list[Late]:
+def find_overdue_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
     """Return the overdue matters at each of several moments, reading the entries once."""
-    together = cache(lambda: _late(ends))
+    together = cache(lambda: _fold_overdue_matters(ends))
 
-    def at(until: datetime) -> Late:
+    def at(until: datetime) -> OverdueByThread:
         return together()[until]
 
-    return [once(partial(at, until), "late with", until, now=until) for until in ends]
+    return [cache_count(partial(at, until), "late with", until, now=until) for until in ends]
 
 
-def _late(ends: Sequence[datetime]) -> dict[datetime, Late]:
+def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
     then = Q()
     for until in ends:
         then |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
     running = Round.objects.filter(then).values("matter")
-    found: dict[datetime, Late] = {until: {} for until in ends}
+    found: dict[datetime, OverdueByThread] = {until: {} for until in ends}
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__in=running, at__lt=max(ends))):
         for until in ends:
-            state = fold([line for line in lines if line.at < until])
+            state = fold_matter_entries([line for line in lines if line.at < until])
             if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:
                 found[until][thread] = state.due, state.holder
     return found
 
 
-def put_back(rows: Iterable[Matter], until: datetime) -> list[Matter]:
+def restore_overdue_state(rows: Iterable[Matter], until: datetime) -> list[Matter]:
     """Give overdue matters, in memory, the holder and deadline they had at a moment; longest overdue first."""
-    since = late(until)
+    since = find_overdue_at(until)
     found = sorted(rows, key=lambda row: (since[row.thread_id][0], row.pk))
     moved = {since[row.thread_id][1] for row in found if since[row.thread_id][1] != str(row.holder.uuid)}
     former = {str(group.uuid): group for group in Group.objects.filter(uuid__in=moved)}

@@ -13,14 +13,14 @@ from mulin.core.meetings.beforehand import ITEM, WORDS, PreMeetingInput
 from mulin.core.meetings.models import Meeting
 
 
-def source_key(meeting: str, kind: str) -> str:
+def build_meeting_source_key(meeting: str, kind: str) -> str:
     """Return the source key that marks a voice as submitted ahead of a meeting."""
     return f"before:{meeting}:{kind}"
 
 
-def sent(meeting: Meeting, viewer: Viewer) -> Iterator[PreMeetingInput]:
+def list_pre_meeting_voices(meeting: Meeting, viewer: Viewer) -> Iterator[PreMeetingInput]:
     """Yield the voices submitted ahead of a meeting, oldest first, except withdrawn ones."""
-    kinds = {source_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
+    kinds = {build_meeting_source_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
     rows = Voice.objects.filter(source_key__in=kinds, words__shredded_at=None).exclude(state__in=Voice.GONE)
     for row in gate.filter_visible(rows, viewer, "read").select_related("thread", "words").order_by("pk"):
         yield PreMeetingInput(

@@ -20,7 +20,7 @@ from mulin.engines.text import Model, categorise
 KEY, IN_USE = "mulin.categories", "mulin.categories.in-use"
 
 
-def on(day: date) -> list[Category]:
+def list_categories_on(day: date) -> list[Category]:
     """Return the categories in force on a day, in order: the latest row of each code, unless it has ended."""
     rows: dict[str, Category] = {}
     for row in Category.objects.filter(starts_on__lte=day).order_by("code", "starts_on"):
@@ -29,7 +29,7 @@ def on(day: date) -> list[Category]:
     return sorted(holding, key=lambda row: (row.order, row.code))
 
 
-class Known(NamedTuple):
+class CategoryInfo(NamedTuple):
     """A category's names and keywords, and whether it may still be chosen."""
 
     code: str
@@ -44,33 +44,33 @@ class Known(NamedTuple):
         return choose_localized_name(self.name, self.name_en)
 
 
-def known() -> dict[str, Known]:
+def get_all_categories() -> dict[str, CategoryInfo]:
     """Return every current and former category by code, current ones first in form order; cached for a minute."""
-    rows: dict[str, Known] | None = cache.get(KEY)
+    rows: dict[str, CategoryInfo] | None = cache.get(KEY)
     if rows is None:
-        today = on(to_local_date(timezone.now()))
+        today = list_categories_on(to_local_date(timezone.now()))
         codes = {row.code for row in today}
         gone = {row.code: row for row in Category.objects.filter(~Q(code__in=codes)).order_by("starts_on")}
         every = (*today, *gone.values())
-        rows = {row.code: Known(row.code, row.name, row.name_en, row.words, row.code in codes) for row in every}
+        rows = {row.code: CategoryInfo(row.code, row.name, row.name_en, row.words, row.code in codes) for row in every}
         cache.set(KEY, rows, 60)
     return rows
 
 
-def names() -> dict[str, str]:
+def get_current_category_names() -> dict[str, str]:
     """Return the names of today's categories by code, in form order."""
-    return {row.code: row.title for row in known().values() if row.now}
+    return {row.code: row.title for row in get_all_categories().values() if row.now}
 
 
-def name(code: str) -> str:
+def get_category_name(code: str) -> str:
     """Return the name for a category code, even one that is no longer in use."""
-    row = known().get(code)
+    row = get_all_categories().get(code)
     return row.title if row else code
 
 
-def filed_under(text: str) -> str:
+def match_hotline_category(text: str) -> str:
     """Return the code for a hotline's category name, matched by name or else keywords; "" unless just one fits."""
-    rows, typed = [row for row in known().values() if row.now], "".join(text.split()).lower()
+    rows, typed = [row for row in get_all_categories().values() if row.now], "".join(text.split()).lower()
     if len(typed) < 2:
         return ""
     for fitting in (
@@ -84,7 +84,7 @@ def filed_under(text: str) -> str:
 
 
 @dataclass(frozen=True)
-class Suggested:
+class CategorySuggestion:
     """A suggested category, the words that decided it, and whether it leads by the published margin."""
 
     code: str
@@ -93,7 +93,7 @@ class Suggested:
     sure: bool
 
 
-def _in_use() -> tuple[str, int]:
+def _get_active_classifier_key() -> tuple[str, int]:
     """Return the hash and primary key of the active classifier version; cached for a minute."""
     found: tuple[str, int] | None = cache.get(IN_USE)
     if found is None:
@@ -102,7 +102,7 @@ def _in_use() -> tuple[str, int]:
     return found
 
 
-class _Reader:
+class _ClassifierCache:
     """The active category classifier, loaded once per process and again when another version is activated."""
 
     def __init__(self) -> None:
@@ -111,7 +111,7 @@ class _Reader:
 
     def model(self) -> Model | None:
         """Return the trained classifier, else one built from category keywords; None if there are no categories."""
-        sha, key = _in_use()
+        sha, key = _get_active_classifier_key()
         with self._lock:
             if sha and (self._known is None or self._known[0] != sha):
                 data = Learnt.objects.filter(pk=key, forgotten_at=None).values_list("data", flat=True).first()
@@ -119,7 +119,7 @@ class _Reader:
                     self._known = sha, Model.from_bytes(bytes(data))
             if self._known is not None and self._known[0] == sha:
                 return self._known[1]
-        words = words_of(on(to_local_date(timezone.now())))
+        words = build_category_keywords(list_categories_on(to_local_date(timezone.now())))
         if not any(words.values()):
             return None
         mark = repr(sorted(words.items()))
@@ -129,24 +129,24 @@ class _Reader:
             return self._known[1]
 
 
-_reader = _Reader()
+_reader = _ClassifierCache()
 
 
-def words_of(rows: Sequence[Category]) -> dict[str, list[str]]:
+def build_category_keywords(rows: Sequence[Category]) -> dict[str, list[str]]:
     """Return each category's keywords for training; a category without keywords uses its name."""
     return {row.code: row.words.split() or [row.name] for row in rows}
 
 
-def suggest(text: str) -> list[Suggested]:
+def suggest_categories(text: str) -> list[CategorySuggestion]:
     """Return the three most likely categories for a text, best first; nothing is ever filed automatically."""
     model = _reader.model() if text.strip() else None
     if model is None:
         return []
-    called = names()
+    called = get_current_category_names()
     ranking = categorise(model, text, most=len(model.labels))
     best = [one for one in ranking.suggestions if one.label in called][:3]
     return [
-        Suggested(
+        CategorySuggestion(
             one.label,
             called[one.label],
             tuple(term.words for term in one.evidence[:4]),

@@ -16,7 +16,7 @@ from mulin.core.language import choose_localized_name
 KEY, SECONDS = "mulin.response-classes", 60
 
 
-class Told(NamedTuple):
+class ResponseClassInfo(NamedTuple):
     """A response class as pages show it: name, time allowed and source."""
 
     name: str
@@ -24,7 +24,7 @@ class Told(NamedTuple):
     source: str
 
 
-def versions() -> list[ResponseClass]:
+def list_response_class_versions() -> list[ResponseClass]:
     """Return every version of every response class; cached for a minute."""
     rows: list[ResponseClass] | None = cache.get(KEY)
     if rows is None:
@@ -33,12 +33,12 @@ def versions() -> list[ResponseClass]:
     return rows
 
 
-def name_of(row: ResponseClass) -> str:
+def get_response_class_name(row: ResponseClass) -> str:
     """Return a response class's name in the active language."""
     return choose_localized_name(row.name, row.name_en)
 
 
-def span_of(row: ResponseClass) -> str:
+def format_response_time(row: ResponseClass) -> str:
     """Return a response class's time limit as text, in hours, days or working days."""
     if row.hours:
         return ngettext("%(n)d 小时", "%(n)d 小时", row.hours) % {"n": row.hours}
@@ -47,25 +47,31 @@ def span_of(row: ResponseClass) -> str:
     return ngettext("%(n)d 天", "%(n)d 天", row.days) % {"n": row.days}
 
 
-def on(day: date) -> list[ResponseClass]:
+def list_response_classes_on(day: date) -> list[ResponseClass]:
     """Return the version of each response class that is in force on a day."""
-    return [row for row in versions() if row.starts_on <= day and (row.ends_on is None or day <= row.ends_on)]
+    return [
+        row
+        for row in list_response_class_versions()
+        if row.starts_on <= day and (row.ends_on is None or day <= row.ends_on)
+    ]
 
 
-def choices(day: date) -> list[tuple[str, str]]:
+def list_response_class_choices(day: date) -> list[tuple[str, str]]:
     """Return the code and name of each response class that may be chosen on a day."""
-    return [(row.code, name_of(row)) for row in on(day)]
+    return [(row.code, get_response_class_name(row)) for row in list_response_classes_on(day)]
 
 
-def promise_days(matter: Matter) -> int:
+def get_max_promise_days(matter: Matter) -> int:
     """Return how many days ahead a unit may commit without approval, under the matter's response class."""
-    own = (row for row in versions() if row.code == matter.klass and row.starts_on == matter.klass_from)
+    own = (
+        row for row in list_response_class_versions() if row.code == matter.klass and row.starts_on == matter.klass_from
+    )
     return next((row.promise_days for row in own), 0)
 
 
-def told(matter: Matter) -> Told:
+def describe_response_class(matter: Matter) -> ResponseClassInfo:
     """Return the name, time limit and source of the response class version under which a matter was opened."""
-    for row in versions():
+    for row in list_response_class_versions():
         if row.code == matter.klass and row.starts_on == matter.klass_from:
-            return Told(name_of(row), span_of(row), _(row.source or LOCAL))
-    return Told(matter.klass, "", _(LOCAL))
+            return ResponseClassInfo(get_response_class_name(row), format_response_time(row), _(row.source or LOCAL))
+    return ResponseClassInfo(matter.klass, "", _(LOCAL))

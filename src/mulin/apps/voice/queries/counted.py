@@ -20,7 +20,7 @@ Sums = TypeVar("Sums")
 SETTLED_SECONDS = 3600
 
 
-def once(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
+def cache_count(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
     """Return the result of `count`, cached for the current minute, register head and the repr of `asked`.
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.
@@ -34,14 +34,14 @@ def once(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
     return found
 
 
-def community(column: str = "place_path") -> Any:
+def select_community_path(column: str = "place_path") -> Any:
     """Return an expression that cuts a place path such as `BG/GH/3/201/` down to its community, `BG/GH/`."""
     path = F(column)
     street = StrIndex(path, Value("/"))
     return Substr(path, 1, street + StrIndex(Substr(path, street + 1), Value("/")))
 
 
-def settled(within: Q) -> dict[str, int]:
+def count_closed_by_outcome(within: Q) -> dict[str, int]:
     """Count closed matters by outcome, using a single index.
 
     The result is cached by the register's head alone, since no matter closes without an entry.

@@ -11,7 +11,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.exports import Disclosure, iter_column_uuids
 
 
-def disclosed_by(voices: Iterable[Voice], purpose: str, *, field: str) -> Disclosure:
+def build_speaker_disclosure(voices: Iterable[Voice], purpose: str, *, field: str) -> Disclosure:
     """Build the disclosure for these voices' speakers; an unregistered one is logged under the voice's uuid."""
     rows = voices if isinstance(voices, QuerySet) else Voice.objects.filter(pk__in=[voice.pk for voice in voices])
     return Disclosure(iter_column_uuids(rows, Coalesce("speaker__uuid", "uuid")), field, purpose)

@@ -19,28 +19,28 @@ RUNNING, JUDGED, CLOSED = "running", "judging", "closed"
 CHUNK = 500
 
 
-def moment(at: datetime | None) -> str | None:
+def format_local_timestamp(at: datetime | None) -> str | None:
     """Format a datetime in ISO form with the local offset, to the second.
 
     >>> from datetime import UTC
-    >>> moment(datetime(2026, 11, 24, 0, 5, tzinfo=UTC))
+    >>> format_local_timestamp(datetime(2026, 11, 24, 0, 5, tzinfo=UTC))
     '2026-11-24T08:05:00+08:00'
     """
     return localtime(at).isoformat(timespec="seconds") if at else None
 
 
-def homes() -> dict[str, Place]:
+def map_communities_by_path() -> dict[str, Place]:
     """Return the sub-district and its communities by place path."""
     return {row.path: row for row in (find_subdistrict(), *list_communities()) if row is not None}
 
 
-def _state(matter: Matter) -> str:
+def _get_public_state(matter: Matter) -> str:
     if matter.phase == Phase.CLOSED:
         return CLOSED
     return JUDGED if matter.phase in JUDGING else RUNNING
 
 
-def facts(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
+def serialize_matter(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
     """Return a matter's public data as a dict, with names in Chinese and English.
 
     The location is given only down to the community: a door or building could identify the speaker.
@@ -52,21 +52,21 @@ def facts(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
         "title": matter.title,
         "description": matter.description,
         "category": matter.category,
-        "category_name": known.name(matter.category),
+        "category_name": known.get_category_name(matter.category),
         "place": home,
         "place_name": place.name if place else "",
         "place_name_en": place.name_en if place else "",
-        "state": _state(matter),
+        "state": _get_public_state(matter),
         "phase": matter.phase,
         "outcome": matter.outcome or None,
         "holder": holder.name,
         "holder_en": holder.name_en,
         "level": matter.level,
         "round": matter.round,
-        "opened_at": moment(matter.opened_at),
-        "due_at": moment(matter.due_at),
-        "window_ends": moment(matter.window_ends),
-        "closed_at": moment(matter.closed_at),
+        "opened_at": format_local_timestamp(matter.opened_at),
+        "due_at": format_local_timestamp(matter.due_at),
+        "window_ends": format_local_timestamp(matter.window_ends),
+        "closed_at": format_local_timestamp(matter.closed_at),
         "voices": matter.voice_count,
         "judged": matter.judged_count,
         "judged_solved": matter.judged_yes,
@@ -81,14 +81,14 @@ COLUMNS = (
 )  # fmt: skip
 
 
-def all_facts(rows: QuerySet[Matter]) -> Iterator[dict[str, Any]]:
+def serialize_matters(rows: QuerySet[Matter]) -> Iterator[dict[str, Any]]:
     """Yield the public data of each matter, reading in chunks: two queries and bounded memory for any number."""
-    near = homes()
+    near = map_communities_by_path()
     for matter in rows.iterator(chunk_size=CHUNK):
-        yield facts(matter, near)
+        yield serialize_matter(matter, near)
 
 
-def table(rows: Iterable[dict[str, Any]]) -> Iterator[tuple[object, ...]]:
+def iter_matter_table_rows(rows: Iterable[dict[str, Any]]) -> Iterator[tuple[object, ...]]:
     """Yield serialized matters as table rows, after a row of column names."""
     yield COLUMNS
     for row in rows:

@@ -13,16 +13,16 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.from_speakers import Added
-from mulin.apps.voice.queries.timeline import Told
+from mulin.apps.voice.queries.from_speakers import Supplement
+from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules import clock
-from mulin.apps.voice.rules.pausing import PAUSES
+from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.groups.queries import NAMES
 from mulin.core.language import format_short_date
 from mulin.core.workbench import TimelineItem
 
 
-class Wording(NamedTuple):
+class EntryWording(NamedTuple):
     """An entry's title, icon and colour for staff; without a title or its values, the public sentence is used."""
 
     title: str | Promise = ""
@@ -31,100 +31,103 @@ class Wording(NamedTuple):
 
 
 _WORDINGS = {
-    "heard": Wording(pgettext_lazy("history", "登记诉求"), "inbox"),
-    "speaker_corrected": Wording(pgettext_lazy("history", "更正反映人"), "pencil-line"),
-    "passed_on": Wording(_("转给%(to_name)s，编号和时限不变"), "send"),
-    "withdrawn": Wording(icon="undo-2"),
-    "linked_to": Wording(icon="merge"),
-    "opened": Wording(pgettext_lazy("history", "受理"), "inbox"),
-    "linked": Wording(icon="users-round"),
-    "unlinked": Wording(pgettext_lazy("history", "移出一条诉求"), "split"),
-    "split": Wording(_("拆分出 %(into)s"), "split"),
-    "recategorised": Wording(icon="layers"),
-    "edited": Wording(pgettext_lazy("history", "编辑标题和说明"), "file-text"),
-    "asked": Wording(_("派单给%(to_name)s"), "send"),
-    "handover_proposed": Wording(_("申请转派给%(to_name)s"), "send", "gold"),
-    "handover_accepted": Wording(_("%(to_name)s签收转派")),
-    "handover_refused": Wording(_("%(to_name)s拒收转派"), "circle-x"),
-    "accepted": Wording(pgettext_lazy("history", "签收")),
-    "acceptance_taken_back": Wording(pgettext_lazy("history", "撤回签收"), "undo-2"),
-    "declined": Wording(_("退单，交%(back_to_name)s"), "undo-2", "warm"),
-    "promised": Wording(icon="calendar-days"),
-    "brought_forward": Wording(_("承诺时限从 %(was)s 提前到 %(due)s"), "calendar-days"),
-    "date_proposed": Wording(_("申请延期到 %(due)s"), "hourglass", "gold"),
-    "date_agreed": Wording(_("同意延期：从 %(was)s 到 %(due)s"), "hourglass"),
-    "date_refused": Wording(_("不同意延期"), "circle-x"),
-    "milestone": Wording(icon="calendar-days"),
-    "paused": Wording(_("挂起到 %(until)s：%(why)s"), "pause", "gold"),
-    "resumed": Wording(pgettext_lazy("history", "恢复计时"), "clock"),
-    "late_told": Wording(_("已逾期，自动报给%(to_name)s"), "triangle-alert", "warm"),
-    "urged": Wording(_("催办：请%(to_name)s在 %(due)s 前回复"), "megaphone", "warm"),
-    "watched": Wording(_("督办：%(to_name)s承办，%(due)s 再检查"), "eye", "warm"),
-    "unwatched": Wording(pgettext_lazy("history", "结束督办"), "eye-off"),
-    "missed": Wording(_("有一项承诺已逾期"), "triangle-alert", "warm"),
-    "progress": Wording(pgettext_lazy("history", "反馈进展"), "camera"),
-    "delivered": Wording(pgettext_lazy("history", "办结"), "circle-check"),
-    "explained": Wording(_("无法办理"), "circle-x"),
-    "reopened": Wording(_("未解决，提级重办：%(holder_name)s"), "rotate-ccw", "warm"),
-    "said_again": Wording(icon="rotate-ccw", tone="warm"),
-    "met": Wording(icon="vote"),
-    "discussed": Wording(icon="vote"),
-    "merged": Wording(_("合并到 %(into)s"), "merge"),
-    "unmerged": Wording(pgettext_lazy("history", "取消合并"), "split"),
-    "replied": Wording(icon="message-circle-heart"),
-    "ticket_due_set": Wording(icon="clock"),
-    "call_wanted": Wording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
-    "called": Wording(_("已联系反映人"), "phone"),
+    "heard": EntryWording(pgettext_lazy("history", "登记诉求"), "inbox"),
+    "speaker_corrected": EntryWording(pgettext_lazy("history", "更正反映人"), "pencil-line"),
+    "passed_on": EntryWording(_("转给%(to_name)s，编号和时限不变"), "send"),
+    "withdrawn": EntryWording(icon="undo-2"),
+    "linked_to": EntryWording(icon="merge"),
+    "opened": EntryWording(pgettext_lazy("history", "受理"), "inbox"),
+    "linked": EntryWording(icon="users-round"),
+    "unlinked": EntryWording(pgettext_lazy("history", "移出一条诉求"), "split"),
+    "split": EntryWording(_("拆分出 %(into)s"), "split"),
+    "recategorised": EntryWording(icon="layers"),
+    "edited": EntryWording(pgettext_lazy("history", "编辑标题和说明"), "file-text"),
+    "asked": EntryWording(_("派单给%(to_name)s"), "send"),
+    "handover_proposed": EntryWording(_("申请转派给%(to_name)s"), "send", "gold"),
+    "handover_accepted": EntryWording(_("%(to_name)s签收转派")),
+    "handover_refused": EntryWording(_("%(to_name)s拒收转派"), "circle-x"),
+    "accepted": EntryWording(pgettext_lazy("history", "签收")),
+    "acceptance_taken_back": EntryWording(pgettext_lazy("history", "撤回签收"), "undo-2"),
+    "declined": EntryWording(_("退单，交%(back_to_name)s"), "undo-2", "warm"),
+    "promised": EntryWording(icon="calendar-days"),
+    "brought_forward": EntryWording(_("承诺时限从 %(was)s 提前到 %(due)s"), "calendar-days"),
+    "date_proposed": EntryWording(_("申请延期到 %(due)s"), "hourglass", "gold"),
+    "date_agreed": EntryWording(_("同意延期：从 %(was)s 到 %(due)s"), "hourglass"),
+    "date_refused": EntryWording(_("不同意延期"), "circle-x"),
+    "milestone": EntryWording(icon="calendar-days"),
+    "paused": EntryWording(_("挂起到 %(until)s：%(why)s"), "pause", "gold"),
+    "resumed": EntryWording(pgettext_lazy("history", "恢复计时"), "clock"),
+    "late_told": EntryWording(_("已逾期，自动报给%(to_name)s"), "triangle-alert", "warm"),
+    "urged": EntryWording(_("催办：请%(to_name)s在 %(due)s 前回复"), "megaphone", "warm"),
+    "watched": EntryWording(_("督办：%(to_name)s承办，%(due)s 再检查"), "eye", "warm"),
+    "unwatched": EntryWording(pgettext_lazy("history", "结束督办"), "eye-off"),
+    "missed": EntryWording(_("有一项承诺已逾期"), "triangle-alert", "warm"),
+    "progress": EntryWording(pgettext_lazy("history", "反馈进展"), "camera"),
+    "delivered": EntryWording(pgettext_lazy("history", "办结"), "circle-check"),
+    "explained": EntryWording(_("无法办理"), "circle-x"),
+    "reopened": EntryWording(_("未解决，提级重办：%(holder_name)s"), "rotate-ccw", "warm"),
+    "said_again": EntryWording(icon="rotate-ccw", tone="warm"),
+    "met": EntryWording(icon="vote"),
+    "discussed": EntryWording(icon="vote"),
+    "merged": EntryWording(_("合并到 %(into)s"), "merge"),
+    "unmerged": EntryWording(pgettext_lazy("history", "取消合并"), "split"),
+    "replied": EntryWording(icon="message-circle-heart"),
+    "ticket_due_set": EntryWording(icon="clock"),
+    "call_wanted": EntryWording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
+    "called": EntryWording(_("已联系反映人"), "phone"),
 }
 _OUTCOMES = {"solved": _("结案：已解决"), "explained": _("结案：已解释，未解决"), "unjudged": _("结案：未评价")}
 
 
-def _choose_wording(line: Told) -> Wording:
+def _choose_wording(line: HistoryLine) -> EntryWording:
     fact = line.facts
     if line.verb == "judged":
-        solved = Wording(_("回访：反映人说已解决"), "message-circle-heart")
-        return solved if fact["solved"] else Wording(_("回访：反映人说未解决"), "message-circle-heart", "warm")
+        solved = EntryWording(_("回访：反映人说已解决"), "message-circle-heart")
+        return solved if fact["solved"] else EntryWording(_("回访：反映人说未解决"), "message-circle-heart", "warm")
     if line.verb == "settled":
-        return Wording(_OUTCOMES[fact["outcome"]], "flag")
+        return EntryWording(_OUTCOMES[fact["outcome"]], "flag")
     if line.verb == "late_told" and fact["step"] >= clock.LEADERS:
         return _WORDINGS[line.verb]._replace(title=_("已逾期，自动报给街道领导班子"))
     if line.verb == "opened" and "out_of" in fact:
-        return Wording(icon="split")
+        return EntryWording(icon="split")
     if line.verb == "withdrawn" and "anew" not in fact:
-        return Wording(_("反映人撤回诉求"), "undo-2")
-    return _WORDINGS.get(line.verb, Wording())
+        return EntryWording(_("反映人撤回诉求"), "undo-2")
+    return _WORDINGS.get(line.verb, EntryWording())
 
 
-def _read_fact(facts: dict[str, Any], name: str) -> object:
+def _format_payload_value(facts: dict[str, Any], name: str) -> object:
     if name == "why":
-        return PAUSES[facts["reason"]]
+        return PAUSE_REASONS[facts["reason"]]
     if name in {"due", "was", "until"}:
         return format_short_date(date.fromisoformat(facts[name]))
     return NAMES.translate_name(facts[name]) if name.endswith("_name") else facts[name]
 
 
-def _build_title(line: Told, wording: Wording) -> str:
+def _build_entry_title(line: HistoryLine, wording: EntryWording) -> str:
     title = str(wording.title)
     try:
-        return title % {name: _read_fact(line.facts, name) for name in re.findall(r"%\((\w+)\)", title)} or line.what
+        return (
+            title % {name: _format_payload_value(line.facts, name) for name in re.findall(r"%\((\w+)\)", title)}
+            or line.what
+        )
     except KeyError:
         return line.what
 
 
-def describe_entries(lines: Iterable[Told]) -> Iterator[TimelineItem]:
+def build_entry_timeline(lines: Iterable[HistoryLine]) -> Iterator[TimelineItem]:
     """Yield a timeline item for each history line, and one for each document attached to it."""
     for line in lines:
         wording = _choose_wording(line)
         files = [(one, reverse("photo", args=[one.uuid])) for one in line.photos]
         photos = [(url, one.caption or _("办理的照片")) for one, url in files if one.content_type == "image/jpeg"]
-        title, text = _build_title(line, wording), "" if line.verb == "opened" else line.text
+        title, text = _build_entry_title(line, wording), "" if line.verb == "opened" else line.text
         yield TimelineItem(line.at, title, line.who, text, icon=wording.icon, tone=wording.tone, photos=tuple(photos))
         for one, url in files:
             if one.content_type != "image/jpeg":
                 yield TimelineItem(line.at, _("单据（PDF）"), line.who, href=url, icon="file-text")
 
 
-def describe_additions(added: Iterable[Added], *, linked: bool) -> Iterator[TimelineItem]:
+def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> Iterator[TimelineItem]:
     """Yield a timeline item for each supplement; `linked` adds a link for those who may open the voice."""
     for one in added:
         files = [(row, reverse("voice:her_photo", args=[row.uuid])) for row in one.photos]
@@ -144,7 +147,7 @@ def describe_additions(added: Iterable[Added], *, linked: bool) -> Iterator[Time
                 yield TimelineItem(one.at, _("附件"), gettext("反映人"), href=url, icon="file-text")
 
 
-def describe_words(voices: Iterable[Voice], *, staff: bool) -> Iterator[TimelineItem]:
+def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> Iterator[TimelineItem]:
     """Yield a timeline item for each voice's original words; a unit gets only public ones, without names."""
     for voice in voices:
         if voice.words.shredded_at or not (staff or (voice.words_public and voice.state not in Voice.GONE)):

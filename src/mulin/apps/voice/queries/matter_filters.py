@@ -8,7 +8,7 @@ from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
-from mulin.apps.voice.queries.matters import in_state
+from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -56,12 +56,12 @@ _CONDITIONS = {
 }
 
 
-def match_state(state: str, now: datetime) -> Q:
+def match_matter_state(state: str, now: datetime) -> Q:
     """Return the filter condition for a matter state, a key of `STATES` or `LINKED_STATES`."""
-    return _CONDITIONS.get(state) or in_state(state, now)
+    return _CONDITIONS.get(state) or build_state_condition(state, now)
 
 
-def match_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
+def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
     """Return the filter condition for a matter flag, a key of `FLAGS`."""
     entries = Entry.objects.filter(thread=OuterRef("thread"))
     if flag == "mine":
@@ -70,18 +70,18 @@ def match_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
         answered = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
         delivered = Commitment.objects.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
         told = entries.filter(verb__in=("late_told", "missed"))
-        return in_state("late", now) | Q(Exists(answered)) | Q(Exists(delivered)) | Q(Exists(told))
-    return match_state(flag, now)
+        return build_state_condition("late", now) | Q(Exists(answered)) | Q(Exists(delivered)) | Q(Exists(told))
+    return match_matter_state(flag, now)
 
 
-def match_source(source: str) -> Q:
+def match_matter_source(source: str) -> Q:
     """Return the condition that a matter began with a voice of that channel, or has a hotline ticket."""
     if source == HOTLINE:
         return Q(Exists(VoiceLink.objects.filter(matter=OuterRef("pk"), undone_at=None, voice__ticket__gt="")))
     return Q(thread__voice__channel=source)
 
 
-def completed_between(first: date | None, last: date | None) -> Q:
+def match_completed_between(first: date | None, last: date | None) -> Q:
     """Return the condition that the last commitment of some round was delivered between two dates (办结)."""
     same_round = Commitment.objects.filter(matter=OuterRef("matter"), round=OuterRef("round"))
     later = same_round.filter(Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at")))
@@ -93,7 +93,9 @@ def completed_between(first: date | None, last: date | None) -> Q:
     return Q(Exists(rows))
 
 
-def count_by_unit(rows: QuerySet[Matter], spans: list[tuple[date | None, date | None]]) -> list[tuple[object, ...]]:
+def count_matters_by_unit(
+    rows: QuerySet[Matter], spans: list[tuple[date | None, date | None]]
+) -> list[tuple[object, ...]]:
     """Count matters by holder, most first: uuid, name, English name, then a count per range of opening dates."""
     counts = {
         f"span_{n}": Count(
@@ -111,7 +113,7 @@ def count_by_unit(rows: QuerySet[Matter], spans: list[tuple[date | None, date | 
     )
 
 
-def count_by_week(rows: QuerySet[Matter], weeks: int, now: datetime) -> list[int]:
+def count_matters_by_week(rows: QuerySet[Matter], weeks: int, now: datetime) -> list[int]:
     """Count the matters opened in each of the last full weeks, oldest first."""
     today = to_local_date(now)
     mondays = [

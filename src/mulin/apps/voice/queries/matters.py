@@ -17,13 +17,13 @@ from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, classes, step, urging
-from mulin.apps.voice.queries.counted import settled
-from mulin.apps.voice.queries.from_speakers import VOICES
-from mulin.apps.voice.queries.timeline import Told, story
+from mulin.apps.voice.queries.counted import count_closed_by_outcome
+from mulin.apps.voice.queries.from_speakers import MAX_VOICES_SHOWN
+from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.rules import clock
-from mulin.apps.voice.rules.clock import Nearness
+from mulin.apps.voice.rules.clock import DeadlineNearness
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
-from mulin.apps.voice.rules.rounds import SAY_AGAIN_DAYS
+from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
@@ -36,7 +36,7 @@ from mulin.core.records.queries import annotate_register_head
 
 ROWS = 20
 NUMBER = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number begins
-WHOLE = ("thread", "holder")  # what a matter's page needs beside it
+PAGE_RELATIONS = ("thread", "holder")  # what a matter's page needs beside it
 STATES = {
     "running": gettext_lazy("在办"),
     "late": gettext_lazy("晚了"),
@@ -48,7 +48,7 @@ STATES = {
 
 
 @dataclass(frozen=True)
-class Filters:
+class MatterFilters:
     """The optional filters of a list of matters."""
 
     state: str = ""
@@ -73,20 +73,20 @@ _STATES = {
 }
 
 
-def week_end(now: datetime) -> datetime:
+def compute_week_end(now: datetime) -> datetime:
     """Return the midnight at the end of this week's Sunday."""
     today = to_local_date(now)
     return start_of_day(today + timedelta(days=7 - today.weekday()))
 
 
-def in_state(state: str, now: datetime, week_ends: datetime | None = None) -> Q:
+def build_state_condition(state: str, now: datetime, week_ends: datetime | None = None) -> Q:
     """Return the condition that a matter is in a named state; an unknown name matches everything."""
     if state == "watched":
-        return _LIVE & Q(thread__in=urging.watches().values("thread"))
+        return _LIVE & Q(thread__in=urging.list_active_supervisions().values("thread"))
     if state == "late":
         return _LIVE & Q(due_at__lte=now)
     return (
-        _LIVE & Q(due_at__gt=now, due_at__lte=week_ends or week_end(now))
+        _LIVE & Q(due_at__gt=now, due_at__lte=week_ends or compute_week_end(now))
         if state == "week"
         else _STATES.get(state, Q())
     )
@@ -101,10 +101,10 @@ def search_matters(rows: QuerySet[Matter], text: str) -> QuerySet[Matter]:
     return search_index.filter_by_search(rows, search.MATTER, said) if said else rows
 
 
-def matters(viewer: Viewer, filters: Filters, *, now: datetime) -> QuerySet[Matter]:
+def list_visible_matters(viewer: Viewer, filters: MatterFilters, *, now: datetime) -> QuerySet[Matter]:
     """Return the filtered matters that the viewer may see: running ones by deadline, otherwise newest first."""
     rows = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), viewer, "list").filter(
-        in_state(filters.state, now)
+        build_state_condition(filters.state, now)
     )
     if filters.place_path:
         rows = rows.filter(place_path__below=filters.place_path)
@@ -118,12 +118,12 @@ def matters(viewer: Viewer, filters: Filters, *, now: datetime) -> QuerySet[Matt
     return rows.select_related("thread", "holder", "place").order_by(order, "-pk")
 
 
-def standing(matter: Matter, *, now: datetime) -> Nearness:
+def compute_deadline_nearness(matter: Matter, *, now: datetime) -> DeadlineNearness:
     """Return how close a matter is to its deadline."""
-    return clock.nearness(matter.due_at, start=matter.clock_start, now=now)
+    return clock.classify_deadline(matter.due_at, start=matter.clock_start, now=now)
 
 
-class Row(NamedTuple):
+class MatterRow(NamedTuple):
     """A matter as lists show it; `due` is the last second before its deadline, so midnight ends the day before."""
 
     number: str
@@ -135,7 +135,7 @@ class Row(NamedTuple):
     opened_at: datetime
     window_ends: datetime | None
     holder: str
-    nearness: Nearness
+    nearness: DeadlineNearness
     due: datetime | None
     step: step.Step
     place_path: str
@@ -150,49 +150,65 @@ class Row(NamedTuple):
         """Return the matter's deadline, one second after `due`."""
         return self.due + timedelta(seconds=1) if self.due else None
 
-    def with_commitment_deadline(self, day: date, now: datetime) -> Row:
+    def with_commitment_deadline(self, day: date, now: datetime) -> MatterRow:
         """Return a copy of the row with one commitment's due date as its deadline."""
         end = end_of_day(day)
-        return self._replace(nearness=clock.nearness(end, start=self.opened_at, now=now), due=last_moment(end))
+        return self._replace(
+            nearness=clock.classify_deadline(end, start=self.opened_at, now=now), due=to_last_second(end)
+        )
 
 
-SHOWN = ("thread__number", *Row._fields[1:8], "clock_start", "due_at", "holder__name", "holder__name_en", "place_path")
+ROW_FIELDS = (
+    "thread__number",
+    *MatterRow._fields[1:8],
+    "clock_start",
+    "due_at",
+    "holder__name",
+    "holder__name_en",
+    "place_path",
+)
 
 
-def last_moment(end: datetime | None) -> datetime | None:
+def to_last_second(end: datetime | None) -> datetime | None:
     """Return the last second before a deadline, or None."""
     return end - timedelta(seconds=1) if end else None
 
 
-def told(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list[Row]:
-    """Build list rows from tuples of the `SHOWN` fields."""
+def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list[MatterRow]:
+    """Build list rows from tuples of the `ROW_FIELDS` fields."""
     found = []
     for *shown, start, end, holder, english, path in rows:
-        nearness, how_far = clock.nearness(end, start=start, now=now), step.step(*shown[2:4])
+        nearness, how_far = clock.classify_deadline(end, start=start, now=now), step.get_public_status(*shown[2:4])
         found.append(
-            Row._make((*shown, choose_localized_name(holder, english), nearness, last_moment(end), how_far, path))
+            MatterRow._make(
+                (*shown, choose_localized_name(holder, english), nearness, to_last_second(end), how_far, path)
+            )
         )
     return found
 
 
-def rows_of(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[Row]:
+def load_matter_rows(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[MatterRow]:
     """Return a queryset or page of matters as list rows, reading only the fields that lists show."""
     rows = cast("QuerySet[Matter]", matters.object_list) if isinstance(matters, Page) else matters
-    return told(rows.values_list(*SHOWN), now=now)
+    return build_matter_rows(rows.values_list(*ROW_FIELDS), now=now)
 
 
 @cache
-def _readable() -> QuerySet[Matter]:
+def _get_matter_page_queryset() -> QuerySet[Matter]:
     """Return the base queryset for matter pages, built once because of its subqueries; only copies are run."""
-    return annotate_register_head(Matter.objects.select_related(*WHOLE).annotate(watched=urging.watched()))
+    return annotate_register_head(
+        Matter.objects.select_related(*PAGE_RELATIONS).annotate(watched=urging.match_supervised_matter())
+    )
 
 
-def by_number(number: str) -> Matter | None:
+def find_matter_by_number(number: str) -> Matter | None:
     """Return the publicly readable matter with this number, or None."""
-    return next(iter(gate.filter_visible(_readable().filter(thread__number=number), ANONYMOUS, "read")), None)
+    return next(
+        iter(gate.filter_visible(_get_matter_page_queryset().filter(thread__number=number), ANONYMOUS, "read")), None
+    )
 
 
-class Step(NamedTuple):
+class PublicStep(NamedTuple):
     """One of the four progress steps on a matter's public page."""
 
     name: str
@@ -200,11 +216,11 @@ class Step(NamedTuple):
     state: str  # done, now, todo
 
 
-def last_day(end: datetime | None) -> str:
+def format_matter_deadline(end: datetime | None) -> str:
     return format_deadline(end)
 
 
-def _taken_step(matter: Matter, phase: Phase) -> Step:
+def _build_assignment_step(matter: Matter, phase: Phase) -> PublicStep:
     name, holder = _("有人接"), {"holder": matter.holder.title}
     waiting = {
         Phase.OPEN: _("%(holder)s在安排") % holder,
@@ -212,53 +228,57 @@ def _taken_step(matter: Matter, phase: Phase) -> Step:
         Phase.RETURNED: _("%(holder)s在找该谁办") % holder,
         Phase.MEETING: _("等开会议一议"),
     }
-    return Step(name, waiting[phase], "now") if phase in waiting else Step(name, matter.holder.title, "done")
+    return (
+        PublicStep(name, waiting[phase], "now") if phase in waiting else PublicStep(name, matter.holder.title, "done")
+    )
 
 
-def _work_step(matter: Matter, phase: Phase) -> Step:
+def _build_work_step(matter: Matter, phase: Phase) -> PublicStep:
     if phase is Phase.PLANNED:
-        return Step(_("在计划里"), _("下一步 %(day)s 前") % {"day": last_day(matter.due_at)}, "now")
+        return PublicStep(_("在计划里"), _("下一步 %(day)s 前") % {"day": format_matter_deadline(matter.due_at)}, "now")
     if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
-        return Step(_("办不了"), _("已说明原因"), "done")
-    note = _("最迟 %(day)s") % {"day": last_day(matter.due_at)} if matter.due_at else ""
+        return PublicStep(_("办不了"), _("已说明原因"), "done")
+    note = _("最迟 %(day)s") % {"day": format_matter_deadline(matter.due_at)} if matter.due_at else ""
     if matter.proposal:
         note += _("；有一项想改到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
     if phase in {Phase.DONE, Phase.CLOSED}:
-        return Step(_("办完了"), "", "done")
+        return PublicStep(_("办完了"), "", "done")
     if phase in {Phase.ACCEPTED, Phase.PROMISED}:
-        return Step(_("正在办"), note, "now")
-    return Step(_("办"), note, "todo")
+        return PublicStep(_("正在办"), note, "now")
+    return PublicStep(_("办"), note, "todo")
 
 
-def _judged_step(matter: Matter, phase: Phase) -> Step:
+def _build_evaluation_step(matter: Matter, phase: Phase) -> PublicStep:
     closing = {
         Outcome.SOLVED: _("反映人说解决了"),
         Outcome.EXPLAINED: _("了结，没有解决"),
         Outcome.UNJUDGED: _("没有人来评"),
     }
     if matter.outcome:
-        return Step(_("评一评"), closing[Outcome(matter.outcome)], "done")
+        return PublicStep(_("评一评"), closing[Outcome(matter.outcome)], "done")
     if phase in JUDGING:
-        return Step(
-            pgettext("state", "请您评一评"), _("到 %(day)s 为止") % {"day": last_day(matter.window_ends)}, "now"
+        return PublicStep(
+            pgettext("state", "请您评一评"),
+            _("到 %(day)s 为止") % {"day": format_matter_deadline(matter.window_ends)},
+            "now",
         )
-    return Step(_("评一评"), _("办完以后"), "todo")
+    return PublicStep(_("评一评"), _("办完以后"), "todo")
 
 
-def steps(matter: Matter, lines: Sequence[Told] = ()) -> list[Step]:
+def build_public_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
     """Build a matter's four public progress steps; its history `lines` give the date when it was first heard."""
     heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
     return [
-        Step(_("听到了"), format_short_date(to_local_date(heard)), "done"),
-        _taken_step(matter, phase),
-        _work_step(matter, phase),
-        _judged_step(matter, phase),
+        PublicStep(_("听到了"), format_short_date(to_local_date(heard)), "done"),
+        _build_assignment_step(matter, phase),
+        _build_work_step(matter, phase),
+        _build_evaluation_step(matter, phase),
     ]
 
 
 @dataclass(frozen=True)
-class Quote:
+class PublicQuote:
     """A speaker's original words, published with consent."""
 
     text: str
@@ -270,27 +290,27 @@ class MatterPage:
     """The data shown on a matter's public page."""
 
     matter: Matter
-    nearness: Nearness
+    nearness: DeadlineNearness
     due: datetime | None
     window_ends: datetime | None
-    steps: list[Step]
-    story: list[Told]
+    steps: list[PublicStep]
+    story: list[HistoryLine]
     commitments: list[Commitment]
-    quotes: list[Quote]
+    quotes: list[PublicQuote]
     category: str
-    klass: classes.Told
+    klass: classes.ResponseClassInfo
     share: tuple[int, int, int]
     place_name: str
     today: date
     handover: str = ""  # the name of the unit that is asked to take over
 
     @property
-    def recent(self) -> list[Told]:
+    def recent(self) -> list[HistoryLine]:
         """Return the last eight history lines, for printing."""
         return self.story[-8:]
 
     @property
-    def to_judge(self) -> list[Told]:
+    def to_judge(self) -> list[HistoryLine]:
         """Return the commitments, deliveries and explanations since the matter was last opened or reopened."""
         since = max((told.seq for told in self.story if told.verb == "reopened"), default=0)
         return [told for told in self.story if told.seq > since and told.verb in {"promised", "delivered", "explained"}]
@@ -299,25 +319,27 @@ class MatterPage:
 TEXT = ("words__text", "words__shredded_at")
 
 
-def linked_voices(matter: Matter) -> list[Voice]:
+def list_linked_voices(matter: Matter) -> list[Voice]:
     """Return a matter's first fifty voices, each annotated with its link's `judges` and `same_as`."""
     rows = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
     rows = rows.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
     related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot")
-    return list(rows.select_related(*related).order_by("pk")[:VOICES])
+    return list(rows.select_related(*related).order_by("pk")[:MAX_VOICES_SHOWN])
 
 
-def merged_in(matter: Matter, voices: Sequence[Voice]) -> list[Thread]:
+def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]:
     """Return the threads of the matters merged into this one; each bears the number of one of these voices."""
     return [row.thread for row in voices if row.thread.kind == "matter" and row.thread_id != matter.thread_id]
 
 
-def _quotes(matter: int) -> QuerySet[Voice]:
+def _load_public_voices(matter: int) -> QuerySet[Voice]:
     rows = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True, words_public=True)
-    return rows.select_related("words").only("heard_at", "state", "words_public", *TEXT).order_by("pk")[:VOICES]
+    return (
+        rows.select_related("words").only("heard_at", "state", "words_public", *TEXT).order_by("pk")[:MAX_VOICES_SHOWN]
+    )
 
 
-def commitments(matter: Matter) -> list[Commitment]:
+def list_matter_commitments(matter: Matter) -> list[Commitment]:
     """Return a matter's commitments, oldest first, cached on the instance for a page and its forms."""
     known = vars(matter)
     if "promised" not in known:
@@ -327,26 +349,26 @@ def commitments(matter: Matter) -> list[Commitment]:
     return list(known["promised"])
 
 
-def matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None = None) -> MatterPage:
+def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None = None) -> MatterPage:
     """Build the data for a matter's public page; already loaded `voices` are used unless they may be truncated."""
-    heard = _quotes(matter.pk) if voices is None or len(voices) == VOICES else voices
+    heard = _load_public_voices(matter.pk) if voices is None or len(voices) == MAX_VOICES_SHOWN else voices
     quotes = [
-        Quote(voice.words.text, voice.heard_at)
+        PublicQuote(voice.words.text, voice.heard_at)
         for voice in heard
         if voice.words_public and voice.words.shredded_at is None and voice.state not in Voice.GONE
     ][:5]
-    lines = story(matter.thread)
+    lines = build_thread_history(matter.thread)
     return MatterPage(
         matter=matter,
-        nearness=standing(matter, now=now),
-        due=last_moment(matter.due_at),
-        window_ends=last_moment(matter.window_ends),
-        steps=steps(matter, lines),
+        nearness=compute_deadline_nearness(matter, now=now),
+        due=to_last_second(matter.due_at),
+        window_ends=to_last_second(matter.window_ends),
+        steps=build_public_steps(matter, lines),
         story=lines,
-        commitments=commitments(matter),
+        commitments=list_matter_commitments(matter),
         quotes=quotes,
-        category=categories.name(matter.category),
-        klass=classes.told(matter),
+        category=categories.get_category_name(matter.category),
+        klass=classes.describe_response_class(matter),
         share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
         place_name=" · ".join(part for part in (get_community_title(matter.place_path), matter.where) if part),
         today=to_local_date(now),
@@ -354,21 +376,21 @@ def matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None
     )
 
 
-def counts(within: Q, *names: str, now: datetime) -> dict[str, int]:
+def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, int]:
     """Count the matters in each of the named states.
 
     Unfinished matters are few and found by phase; closed ones grow without bound and are counted separately.
     """
     running = tuple(name for name in names if name != "solved")
     rows = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
-    found = rows.aggregate(**{name: Count("pk", filter=in_state(name, now)) for name in running})
+    found = rows.aggregate(**{name: Count("pk", filter=build_state_condition(name, now)) for name in running})
     if {"solved", "unsolved"} & {*names}:
-        ended = settled(within)
+        ended = count_closed_by_outcome(within)
         solved = ended.pop(Outcome.SOLVED, 0)
         found |= {"solved": solved, "unsolved": found.get("unsolved", 0) + sum(ended.values())}
     return {name: found[name] for name in names}
 
 
-def may_say_again(matter: Matter, *, now: datetime) -> bool:
+def can_report_recurrence(matter: Matter, *, now: datetime) -> bool:
     """Return whether a matter closed recently enough for a speaker to report that the problem is back."""
-    return matter.closed_at is not None and now - matter.closed_at <= timedelta(days=SAY_AGAIN_DAYS)
+    return matter.closed_at is not None and now - matter.closed_at <= timedelta(days=RECURRENCE_DAYS)

@@ -10,12 +10,12 @@ from django.db.models import Model, QuerySet
 Row = TypeVar("Row", bound=Model)
 
 
-def part(rows: QuerySet[Row], start: int, stop: int) -> QuerySet[Row]:
+def slice_by_primary_keys(rows: QuerySet[Row], start: int, stop: int) -> QuerySet[Row]:
     """Return a slice of a long ordered queryset, skipping earlier rows by their keys without reading them whole."""
     return rows.filter(pk__in=rows.values("pk")[start:stop])
 
 
-class Deep(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
+class DeepPaginator(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
     """A paginator whose five-hundredth page costs little more than the first."""
 
     def page(self, number: int | str) -> Page:  # type: ignore[type-arg]
@@ -23,4 +23,4 @@ class Deep(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
         number = self.validate_number(number)
         start = (number - 1) * self.per_page
         rows = cast("QuerySet[Model]", self.object_list)
-        return Page(part(rows, start, start + self.per_page), number, self)
+        return Page(slice_by_primary_keys(rows, start, start + self.per_page), number, self)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.rules import petition as rules
-from mulin.apps.voice.rules.tickets import SAVED
+from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
 from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
@@ -24,13 +24,13 @@ from mulin.core.records.writing import EntryData
 HANDLE = "matter.steer"
 
 
-def limits_on(day: date) -> rules.Limits:
+def get_petition_limits_on(day: date) -> rules.PetitionLimits:
     """Return the time limits for a petition received on a day."""
     local = PetitionRule.objects.filter(starts_on__lte=day).order_by("starts_on", "pk").last()
-    return rules.Limits(local.tell_days, local.answer_days, local.extra_days) if local else rules.STATUTORY
+    return rules.PetitionLimits(local.tell_days, local.answer_days, local.extra_days) if local else rules.STATUTORY
 
 
-def staff(voice: Voice, verb: str, today: date) -> dict[str, str]:
+def list_staff_with_permission(voice: Voice, verb: str, today: date) -> dict[str, str]:
     """Return the names, by reference, of the staff who hold a permission at a voice's place."""
     roles = [code for code, role in ROLES.items() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
@@ -41,20 +41,22 @@ def staff(voice: Voice, verb: str, today: date) -> dict[str, str]:
     }
 
 
-def at_desk(viewer: Viewer) -> QuerySet[Petition]:
+def list_handled_petitions(viewer: Viewer) -> QuerySet[Petition]:
     """Return the petitions that the viewer handles, nearest deadline first."""
     rows = gate.filter_visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
     return rows.order_by("voice__state", F("due_on").asc(nulls_last=True), "-pk")
 
 
-def sealed_in(lines: Sequence[EntryData]) -> QuerySet[Sealed]:
+def list_sealed_letter_texts(lines: Sequence[EntryData]) -> QuerySet[Sealed]:
     """Return the sealed texts of the petition letters and hotline replies among these entries."""
-    written = (line for line in lines if line.verb in rules.LETTERS or (line.verb == SAVED and line.payload))
+    written = (
+        line for line in lines if line.verb in rules.LETTERS or (line.verb == TICKET_REPLY_SAVED and line.payload)
+    )
     return Sealed.objects.filter(uuid__in=[line.payload["text"]["sealed"] for line in written])
 
 
 @dataclass
-class Letter:
+class PetitionLetter:
     """A letter to a petitioner; `late` is the number of days by which it was served after its deadline."""
 
     title: str
@@ -67,7 +69,7 @@ class Letter:
     late: int = 0
 
 
-def _paragraphs(line: EntryData, text: str, state: rules.State) -> list[str]:
+def _build_letter_paragraphs(line: EntryData, text: str, state: rules.PetitionState) -> list[str]:
     facts = line.payload | {
         "day": format_short_date(state.answer_by or state.since, date.min),
         "review": rules.REVIEW_DAYS,
@@ -91,18 +93,20 @@ def _paragraphs(line: EntryData, text: str, state: rules.State) -> list[str]:
     return [before, *filter(str.strip, text.splitlines()), after % facts]
 
 
-def letters(lines: Sequence[EntryData]) -> list[Letter]:
+def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
     """Rebuild a petition's letters from its entries, as they were issued, oldest first."""
     gone = _("（这段文字已经删除。）")
-    texts = {str(row.uuid): gone if row.shredded_at else row.text for row in sealed_in(lines)}
-    found: list[Letter] = []
+    texts = {str(row.uuid): gone if row.shredded_at else row.text for row in list_sealed_letter_texts(lines)}
+    found: list[PetitionLetter] = []
     for count, line in enumerate(lines, 1):
         if line.verb in rules.LETTERS:
-            state = rules.fold(lines[:count])
-            said = _paragraphs(line, texts[line.payload["text"]["sealed"]], state)
-            found.append(Letter(str(rules.LETTERS[line.verb]), line.payload["sender"], state.since, said, state.due_on))
+            state = rules.fold_petition_entries(lines[:count])
+            said = _build_letter_paragraphs(line, texts[line.payload["text"]["sealed"]], state)
+            found.append(
+                PetitionLetter(str(rules.LETTERS[line.verb]), line.payload["sender"], state.since, said, state.due_on)
+            )
         elif line.verb == rules.SERVED:
             last, day = found[-1], date.fromisoformat(line.payload["on"])
-            last.served_on, last.way = day, str(rules.WAYS[line.payload["way"]])
+            last.served_on, last.way = day, str(rules.SERVICE_METHODS[line.payload["way"]])
             last.late = max(0, (day - (last.due_on or day)).days)
     return found

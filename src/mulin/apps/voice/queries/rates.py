@@ -12,19 +12,19 @@ from django.db.models import Count, F, Q, QuerySet, Value
 
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.counted import community
-from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, Which
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.queries.counted import select_community_path
+from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, RateKind
+from mulin.apps.voice.rules.state import RoundResult
 
 KEY, SECONDS = "mulin.rate-rules", 60
-JUDGED = (Result.SOLVED, Result.NOT_SOLVED, Result.EXPLAINED, Result.AGAIN)
+JUDGED = (RoundResult.SOLVED, RoundResult.NOT_SOLVED, RoundResult.EXPLAINED, RoundResult.AGAIN)
 PARTS = ("all", "good", "rest", "silent")
 COUNTED = ("all", "good", "silent")
-BY = ("community", "unit", "category", "month")
+GROUPINGS = ("community", "unit", "category", "month")
 
 
 @dataclass(frozen=True)
-class Narrow:
+class RateScope:
     """The scope of a rate: months, and optionally a place, unit, category and cut-off time."""
 
     months: tuple[int, ...]
@@ -34,19 +34,19 @@ class Narrow:
     until: datetime | None = None  # as it stood then, for a report that is not to change
 
 
-class Three(NamedTuple):
+class RateSet(NamedTuple):
     """The answered, solved and satisfied rates of the same rounds."""
 
     answered: Rate
     solved: Rate
     satisfied: Rate
 
-    def named(self) -> list[tuple[Which, Rate]]:
+    def named(self) -> list[tuple[RateKind, Rate]]:
         """Return each rate paired with its kind."""
-        return list(zip(Which, self, strict=True))
+        return list(zip(RateKind, self, strict=True))
 
 
-def least_on(day: date) -> int:
+def get_minimum_sample_on(day: date) -> int:
     """Return the smallest number of cases for which a percentage is shown on a day."""
     rows: list[tuple[date, int]] | None = cache.get(KEY)
     if rows is None:
@@ -55,13 +55,13 @@ def least_on(day: date) -> int:
     return next((least for start, least in reversed(rows) if start <= day), MIN_SAMPLE_SIZE)
 
 
-def _narrowed(narrow: Narrow, column: str) -> QuerySet[Round]:
+def _filter_rounds_in_scope(narrow: RateScope, column: str) -> QuerySet[Round]:
     rows = Round.objects.filter(**{f"{column}__in": narrow.months})
     if narrow.until:
-        rows = rows.exclude(result=Result.MERGED, ended_at__lt=narrow.until)
-        rows = rows.annotate(stood=as_of.result(narrow.until))
+        rows = rows.exclude(result=RoundResult.MERGED, ended_at__lt=narrow.until)
+        rows = rows.annotate(stood=as_of.select_round_result_at(narrow.until))
     else:
-        rows = rows.exclude(result=Result.MERGED)
+        rows = rows.exclude(result=RoundResult.MERGED)
     if narrow.place:
         rows = rows.filter(place_path__below=narrow.place)
     if narrow.unit:
@@ -71,26 +71,26 @@ def _narrowed(narrow: Narrow, column: str) -> QuerySet[Round]:
     return rows.order_by()
 
 
-def _column(which: Which) -> str:
-    return "due_month" if which is Which.ANSWERED else "end_month"
+def _get_month_column(which: RateKind) -> str:
+    return "due_month" if which is RateKind.ANSWERED else "end_month"
 
 
-def parts(which: Which, now: datetime, until: datetime | None = None) -> dict[str, Q]:
+def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
     """Return a rate's conditions for all counted rounds, the good ones, the rest, and those without a response.
 
     With `until` they describe that past moment, and the rows must be annotated with their result as `stood`.
     """
     result = "stood" if until else "result"
-    if which is Which.ANSWERED:
+    if which is RateKind.ANSWERED:
         nothing = Q(answered_at__isnull=True) | Q(answered_at__gte=until) if until else Q(answered_at__isnull=True)
         over = Q(answered_at__isnull=False) | Q(answer_due__lte=until or now)
         good = Q(answered_at__lt=F("answer_due"))
         silent = nothing & Q(answer_due__lte=until or now)
         return {"all": over, "good": good, "silent": silent, "rest": Q(answered_at__gte=F("answer_due")) | silent}
-    if which is Which.SOLVED:
-        judged, good = Q((f"{result}__in", [*map(str, JUDGED)])), Q((result, str(Result.SOLVED)))
-        return {"all": judged, "good": good, "rest": judged & ~good, "silent": Q((result, str(Result.UNJUDGED)))}
-    ended = ~Q((result, str(Result.RUNNING)))
+    if which is RateKind.SOLVED:
+        judged, good = Q((f"{result}__in", [*map(str, JUDGED)])), Q((result, str(RoundResult.SOLVED)))
+        return {"all": judged, "good": good, "rest": judged & ~good, "silent": Q((result, str(RoundResult.UNJUDGED)))}
+    ended = ~Q((result, str(RoundResult.RUNNING)))
     pleased, judged = F("pleased") * 2, Q(judged__gt=0)
     return {
         "all": ended & judged,
@@ -100,66 +100,83 @@ def parts(which: Which, now: datetime, until: datetime | None = None) -> dict[st
     }
 
 
-def rows(which: Which, part: str, narrow: Narrow, *, now: datetime) -> QuerySet[Round]:
+def list_rounds_behind_rate(which: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
     """Return exactly the rounds counted in one part of a rate, latest first."""
-    found = _narrowed(narrow, _column(which)).filter(parts(which, now, narrow.until)[part])
-    return found.select_related("matter__thread", "unit").order_by(f"-{_column(which)}", "-pk")
+    found = _filter_rounds_in_scope(narrow, _get_month_column(which)).filter(
+        build_rate_conditions(which, now, narrow.until)[part]
+    )
+    return found.select_related("matter__thread", "unit").order_by(f"-{_get_month_column(which)}", "-pk")
 
 
-def _counts(which: Which, now: datetime, until: datetime | None = None) -> dict[str, Count]:
-    found = parts(which, now, until)
+def _build_count_aggregates(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Count]:
+    found = build_rate_conditions(which, now, until)
     return {f"{which}_{part}": Count("pk", filter=found[part]) for part in COUNTED}
 
 
-def _rate(found: dict[str, Any], which: Which, least: int) -> Rate:
+def _build_rate(found: dict[str, Any], which: RateKind, least: int) -> Rate:
     good, counted, silent = (int(found.get(f"{which}_{part}", 0)) for part in ("good", "all", "silent"))
     return Rate(good, counted, silent, least)
 
 
-def three(narrow: Narrow, *, now: datetime, least: int) -> Three:
+def compute_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates for one scope, in two queries."""
     found: dict[str, int] = {}
-    for column, which in (("due_month", (Which.ANSWERED,)), ("end_month", (Which.SOLVED, Which.SATISFIED))):
-        counts = {name: count for one in which for name, count in _counts(one, now, narrow.until).items()}
-        found |= _narrowed(narrow, column).aggregate(**counts)
-    return Three(*(_rate(found, which, least) for which in Which))
+    for column, which in (("due_month", (RateKind.ANSWERED,)), ("end_month", (RateKind.SOLVED, RateKind.SATISFIED))):
+        counts = {
+            name: count for one in which for name, count in _build_count_aggregates(one, now, narrow.until).items()
+        }
+        found |= _filter_rounds_in_scope(narrow, column).aggregate(**counts)
+    return RateSet(*(_build_rate(found, which, least) for which in RateKind))
 
 
-def several(narrows: Sequence[Narrow], *, now: datetime, least: int) -> list[Three]:
+def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, least: int) -> list[RateSet]:
     """Compute the answered, solved and satisfied rates for each of several scopes, in one query."""
 
-    def counted(narrow: Narrow, which: Which, tag: str) -> Any:
-        rounds: Any = _narrowed(narrow, _column(which))  # the type checker does not know the columns made here
-        counts = {f"n_{part}": Count("pk", filter=parts(which, now, narrow.until)[part]) for part in COUNTED}
+    def counted(narrow: RateScope, which: RateKind, tag: str) -> Any:
+        rounds: Any = _filter_rounds_in_scope(
+            narrow, _get_month_column(which)
+        )  # the type checker does not know the columns made here
+        counts = {
+            f"n_{part}": Count("pk", filter=build_rate_conditions(which, now, narrow.until)[part]) for part in COUNTED
+        }
         return rounds.values(tag=Value(tag)).annotate(**counts).values_list("tag", "n_good", "n_all", "n_silent")
 
-    asked = [counted(narrow, which, f"{n} {which}") for n, narrow in enumerate(narrows) for which in Which]
+    asked = [counted(narrow, which, f"{n} {which}") for n, narrow in enumerate(narrows) for which in RateKind]
     found = {tag: Rate(good, n, silent, least) for tag, good, n, silent in asked[0].union(*asked[1:], all=True)}
     none = Rate(0, 0, 0, least)
-    return [Three(*(found.get(f"{n} {which}", none) for which in Which)) for n in range(len(narrows))]
+    return [RateSet(*(found.get(f"{n} {which}", none) for which in RateKind)) for n in range(len(narrows))]
 
 
-def of(rounds: QuerySet[Round], *, now: datetime, least: int) -> Three:
+def compute_rates_of_rounds(rounds: QuerySet[Round], *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates of a queryset of rounds, in one query."""
     counts: dict[str, Count] = {}
-    for which in Which:
-        counts |= _counts(which, now)
+    for which in RateKind:
+        counts |= _build_count_aggregates(which, now)
     found = rounds.order_by().aggregate(**counts)
-    return Three(*(_rate(found, which, least) for which in Which))
+    return RateSet(*(_build_rate(found, which, least) for which in RateKind))
 
 
-def table(by: str, narrow: Narrow, *, now: datetime, least: int) -> dict[Any, Three]:
+def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: int) -> dict[Any, RateSet]:
     """Compute the three rates per community path, unit key, category or month, in two queries."""
     found: dict[Any, dict[str, Any]] = {}
     for column, counted in (
-        ("due_month", _counts(Which.ANSWERED, now, narrow.until)),
-        ("end_month", _counts(Which.SOLVED, now, narrow.until) | _counts(Which.SATISFIED, now, narrow.until)),
+        ("due_month", _build_count_aggregates(RateKind.ANSWERED, now, narrow.until)),
+        (
+            "end_month",
+            _build_count_aggregates(RateKind.SOLVED, now, narrow.until)
+            | _build_count_aggregates(RateKind.SATISFIED, now, narrow.until),
+        ),
     ):
-        keys = {"community": community(), "unit": F("unit_id"), "category": F("matter__category"), "month": F(column)}
-        for row in _narrowed(narrow, column).values(group=keys[by]).annotate(**counted):
+        keys = {
+            "community": select_community_path(),
+            "unit": F("unit_id"),
+            "category": F("matter__category"),
+            "month": F(column),
+        }
+        for row in _filter_rounds_in_scope(narrow, column).values(group=keys[by]).annotate(**counted):
             found.setdefault(row["group"], {}).update(row)
     return {
-        group: Three(*(_rate(row, which, least) for which in Which))
+        group: RateSet(*(_build_rate(row, which, least) for which in RateKind))
         for group, row in found.items()
-        if any(row.get(f"{which}_{part}") for which in Which for part in ("all", "silent"))
+        if any(row.get(f"{which}_{part}") for which in RateKind for part in ("all", "silent"))
     }

@@ -18,10 +18,15 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter, Posted, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.facts import moment
-from mulin.apps.voice.queries.matters import steps
-from mulin.apps.voice.queries.paging import part
-from mulin.apps.voice.rules.geo_services import OF_ITS_OWN, SERVICES, Service, told
+from mulin.apps.voice.queries.facts import format_local_timestamp
+from mulin.apps.voice.queries.matters import build_public_steps
+from mulin.apps.voice.queries.paging import slice_by_primary_keys
+from mulin.apps.voice.rules.geo_services import (
+    LOCAL_SERVICE_GROUP,
+    SERVICES,
+    Open311Service,
+    describe_service_attributes,
+)
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
@@ -31,16 +36,16 @@ from mulin.core.places.queries import get_community_path
 
 OPEN, CLOSED = "open", "closed"
 ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.MISTAKE)
-LONGEST = 4000  # characters of a description, by the specification
+MAX_DESCRIPTION_LENGTH = 4000  # characters of a description, by the specification
 
 
-def as_service(code: str) -> Service:
+def get_open311_service(code: str) -> Open311Service:
     """Return the Open311 service for a category code."""
-    return SERVICES.get(code) or Service(code, OF_ITS_OWN, categories.name(code))
+    return SERVICES.get(code) or Open311Service(code, LOCAL_SERVICE_GROUP, categories.get_category_name(code))
 
 
 @dataclass(frozen=True)
-class Asked:
+class ServiceRequestFilters:
     """The filters of an Open311 query for service requests."""
 
     numbers: tuple[str, ...] = ()
@@ -52,113 +57,118 @@ class Asked:
     updated_before: datetime | None = None
 
 
-def requests(asked: Asked) -> QuerySet[Voice]:
+def filter_service_requests(asked: ServiceRequestFilters) -> QuerySet[Voice]:
     """Return the voices that match an Open311 query, latest first; request numbers override all other filters."""
     rows = Voice.objects.select_related("thread", "posted").order_by("-recorded_at", "-pk")
     if asked.numbers:
         return rows.filter(thread__number__in=asked.numbers)
     if asked.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
-        rows = rows.filter(_changed_since(asked.updated_after))
+        rows = rows.filter(_match_changed_since(asked.updated_after))
     else:
         rows = rows.exclude(state=Voice.State.MISTAKE)
     if asked.updated_before:  # `updated_datetime` is told to the second
-        rows = rows.exclude(_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1)))
+        rows = rows.exclude(_match_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1)))
     if asked.start:
         rows = rows.filter(recorded_at__gte=asked.start)
     if asked.end:
         rows = rows.filter(recorded_at__lte=asked.end)
     if asked.services:
-        rows = rows.filter(_of_service(asked.services))
+        rows = rows.filter(_match_service_codes(asked.services))
     if len(set(asked.statuses)) == 1:
-        rows = rows.filter(_is_closed() if asked.statuses[0] == CLOSED else ~_is_closed())
+        rows = rows.filter(_match_closed_requests() if asked.statuses[0] == CLOSED else ~_match_closed_requests())
     return rows
 
 
-def _links(**matter: Any) -> Exists:
+def _match_linked_matter(**matter: Any) -> Exists:
     return Exists(VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None, **matter))
 
 
-def _changed_since(at: datetime) -> Q:
+def _match_changed_since(at: datetime) -> Q:
     seen = gate.filter_visible(Matter.objects.filter(thread__changed_at__gte=at), ANONYMOUS, "export")
-    return Q(thread__changed_at__gte=at) | Q(_links(matter__in=seen))
+    return Q(thread__changed_at__gte=at) | Q(_match_linked_matter(matter__in=seen))
 
 
-def _of_service(codes: Sequence[str]) -> Q:
+def _match_service_codes(codes: Sequence[str]) -> Q:
     loose = Q(posted__service_code__in=codes)
     if "other" in codes:
         loose |= Q(posted=None)
-    return Q(_links(matter__category__in=codes)) | ~Q(_links()) & loose
+    return Q(_match_linked_matter(matter__category__in=codes)) | ~Q(_match_linked_matter()) & loose
 
 
-def _is_closed() -> Q:
+def _match_closed_requests() -> Q:
     gone = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
-    return Q(state__in=ENDED) | gone | Q(_links(matter__phase=Phase.CLOSED))
+    return Q(state__in=ENDED) | gone | Q(_match_linked_matter(matter__phase=Phase.CLOSED))
 
 
-def degrees(e7: int | None) -> float | None:
+def e7_to_degrees(e7: int | None) -> float | None:
     """Convert a coordinate in units of 1e-7 degree to degrees."""
     return None if e7 is None else e7 / E7
 
 
-def shown(rows: QuerySet[Voice], *, start: int = 0, stop: int | None = None) -> list[dict[str, Any]]:
+def serialize_service_requests(
+    rows: QuerySet[Voice], *, start: int = 0, stop: int | None = None
+) -> list[dict[str, Any]]:
     """Serialize voices as Open311 service requests, in three queries for any number."""
-    found = list(part(rows, start, stop) if stop is not None else rows)
+    found = list(slice_by_primary_keys(rows, start, stop) if stop is not None else rows)
     links = VoiceLink.objects.filter(voice__in=[row.pk for row in found], undone_at=None)
     seen = gate.filter_visible(Matter.objects.all(), ANONYMOUS, "export")
     links = links.filter(matter__in=seen).select_related("matter__thread", "matter__holder")
     matters = {link.voice_id: link.matter for link in links}
-    homes = _homes(found)
-    return [_shown(row, matters.get(row.pk), homes.get(get_community_path(row.place_path))) for row in found]
+    homes = _map_communities_by_path(found)
+    return [
+        _serialize_service_request(row, matters.get(row.pk), homes.get(get_community_path(row.place_path)))
+        for row in found
+    ]
 
 
-def _homes(rows: Iterable[Voice]) -> dict[str, Place]:
+def _map_communities_by_path(rows: Iterable[Voice]) -> dict[str, Place]:
     paths = {get_community_path(row.place_path) for row in rows}
     return {
         place.path: place for place in gate.filter_visible(Place.objects.filter(path__in=paths), ANONYMOUS, "export")
     }
 
 
-def _shown(voice: Voice, matter: Matter | None, home: Place | None) -> dict[str, Any]:
+def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place | None) -> dict[str, Any]:
     posted = getattr(voice, "posted", None)
     code = matter.category if matter else posted.service_code if posted else "other"
-    status, notes = _standing(voice, matter)
+    status, notes = _compute_status_and_notes(voice, matter)
     thread = matter.thread if matter else voice.thread
     due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
     return {
         "service_request_id": voice.thread.number,
         "status": status,
         "status_notes": notes,
-        "service_name": categories.name(code),
+        "service_name": categories.get_category_name(code),
         "service_code": code,
-        "description": f"{matter.title}\n{matter.description}"[:LONGEST] if matter else None,
+        "description": f"{matter.title}\n{matter.description}"[:MAX_DESCRIPTION_LENGTH] if matter else None,
         "agency_responsible": matter.holder.title if matter else None,
         "service_notice": None,
-        "requested_datetime": moment(voice.recorded_at),
-        "updated_datetime": moment(max(voice.thread.changed_at, thread.changed_at)),
-        "expected_datetime": moment(due) if status == OPEN else None,
+        "requested_datetime": format_local_timestamp(voice.recorded_at),
+        "updated_datetime": format_local_timestamp(max(voice.thread.changed_at, thread.changed_at)),
+        "expected_datetime": format_local_timestamp(due) if status == OPEN else None,
         # Address and coordinates are the community's: a door or building could identify the speaker.
         "address": home.title if home else None,
         "address_id": home.path if home else None,
         "zipcode": None,
-        "lat": degrees(home.lat_e7) if home else None,
-        "long": degrees(home.lon_e7) if home else None,
+        "lat": e7_to_degrees(home.lat_e7) if home else None,
+        "long": e7_to_degrees(home.lon_e7) if home else None,
         "media_url": None,
     }
 
 
-def _standing(voice: Voice, matter: Matter | None) -> tuple[str, str]:
+def _compute_status_and_notes(voice: Voice, matter: Matter | None) -> tuple[str, str]:
     if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
         return CLOSED, _("反映人收回了这条民声")
     if matter is None:
         return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
-    now = [step for step in steps(matter) if step.state == "now"] or steps(matter)[-1:]
+    now = [step for step in build_public_steps(matter) if step.state == "now"] or build_public_steps(matter)[-1:]
     notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in now)
     if matter.thread.number != voice.thread.number:
         notes = _("归入 %(number)s") % {"number": matter.thread.number} + "；" + notes
     return (CLOSED if matter.phase == Phase.CLOSED else OPEN), notes
 
 
-def sent_with(voice: Voice) -> list[tuple[str, str]]:
+def describe_open311_data(voice: Voice) -> list[tuple[str, str]]:
     """Return the labels and values that an Open311 client sent with a voice; empty for other channels.
 
     The media URL is plain text and is never fetched. The voice must be read with `posted__key`.
@@ -171,8 +181,12 @@ def sent_with(voice: Voice) -> list[tuple[str, str]]:
         point = ", ".join(f"{Decimal(part) / E7:.7f}" for part in (posted.lat_e7, posted.lon_e7))
     facts = [
         (_("哪个程序"), posted.key.name),
-        (_("选的类别"), categories.name(posted.service_code)),
-        *(told(as_service(posted.service_code), json.loads(posted.attributes)) if posted.attributes else []),
+        (_("选的类别"), categories.get_category_name(posted.service_code)),
+        *(
+            describe_service_attributes(get_open311_service(posted.service_code), json.loads(posted.attributes))
+            if posted.attributes
+            else []
+        ),
         (_("写的地址"), posted.address),
         (_("经纬度"), point),
         (_("电子邮箱"), posted.email),

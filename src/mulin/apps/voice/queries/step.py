@@ -11,12 +11,12 @@ from mulin.apps.voice.rules.matter import Outcome, Phase
 
 Step = tuple[str, Promise | str]
 
-ENDED: dict[str, Step] = {
+OUTCOME_LABELS: dict[str, Step] = {
     Outcome.SOLVED: ("done", _("解决了")),
     Outcome.EXPLAINED: ("closed", _("说明了，没有解决")),
     Outcome.UNJUDGED: ("closed", _("没有人来评")),
 }
-STANDS: dict[str, Step] = {
+PHASE_LABELS: dict[str, Step] = {
     Phase.OPEN: ("", _("待安排")),
     Phase.ASKED: ("", _("等答应")),
     Phase.ACCEPTED: ("", _("答应了")),
@@ -30,37 +30,37 @@ STANDS: dict[str, Step] = {
 MERGED: Step = ("", _("并入别的事"))
 
 
-def step(phase: str, outcome: str) -> Step:
+def get_public_status(phase: str, outcome: str) -> Step:
     """Return the tag style and label of a matter's status for residents."""
-    return ENDED[outcome] if outcome else STANDS.get(phase, MERGED)
+    return OUTCOME_LABELS[outcome] if outcome else PHASE_LABELS.get(phase, MERGED)
 
 
-class Status(NamedTuple):
+class StaffStatus(NamedTuple):
     """A matter's status label for staff, with its CSS classes."""
 
     label: Promise | str
     style: str
 
 
-_STATUSES: dict[str, Status] = {
-    Phase.OPEN: Status(_("待派单"), "state"),
-    Phase.RETURNED: Status(_("已退单，待派单"), "state"),
-    Phase.ASKED: Status(_("待签收"), "state state--waiting"),
-    Phase.ACCEPTED: Status(_("已签收"), "state state--doing"),
-    Phase.PROMISED: Status(_("办理中"), "state state--doing"),
-    Phase.PLANNED: Status(_("已列入计划"), "state state--doing"),
-    Phase.MEETING: Status(_("待上会"), "state state--waiting"),
-    Phase.DONE: Status(_("已办结，待回访"), "state state--done"),
-    Phase.EXPLAINED: Status(_("无法办理，待回访"), "state state--done"),
-    Phase.MERGED: Status(_("已合并"), "tag"),
+_STATUSES: dict[str, StaffStatus] = {
+    Phase.OPEN: StaffStatus(_("待派单"), "state"),
+    Phase.RETURNED: StaffStatus(_("已退单，待派单"), "state"),
+    Phase.ASKED: StaffStatus(_("待签收"), "state state--waiting"),
+    Phase.ACCEPTED: StaffStatus(_("已签收"), "state state--doing"),
+    Phase.PROMISED: StaffStatus(_("办理中"), "state state--doing"),
+    Phase.PLANNED: StaffStatus(_("已列入计划"), "state state--doing"),
+    Phase.MEETING: StaffStatus(_("待上会"), "state state--waiting"),
+    Phase.DONE: StaffStatus(_("已办结，待回访"), "state state--done"),
+    Phase.EXPLAINED: StaffStatus(_("无法办理，待回访"), "state state--done"),
+    Phase.MERGED: StaffStatus(_("已合并"), "tag"),
 }
-_OUTCOMES: dict[str, Status] = {
-    Outcome.SOLVED: Status(_("已解决"), "tag tag--solved"),
-    Outcome.EXPLAINED: Status(_("已解释，未解决"), "tag"),
-    Outcome.UNJUDGED: Status(_("未评价"), "tag"),
+_OUTCOMES: dict[str, StaffStatus] = {
+    Outcome.SOLVED: StaffStatus(_("已解决"), "tag tag--solved"),
+    Outcome.EXPLAINED: StaffStatus(_("已解释，未解决"), "tag"),
+    Outcome.UNJUDGED: StaffStatus(_("未评价"), "tag"),
 }
 
 
-def get_status(phase: str, outcome: str) -> Status:
-    """Return a matter's status label for staff; `step` gives the one for residents."""
+def get_staff_status(phase: str, outcome: str) -> StaffStatus:
+    """Return a matter's status label for staff; `get_public_status` gives the one for residents."""
     return _OUTCOMES[outcome] if outcome else _STATUSES[phase]

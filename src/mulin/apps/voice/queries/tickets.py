@@ -14,16 +14,16 @@ from django.utils import translation
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
-from mulin.apps.voice.rules.rounds import PLEASED
-from mulin.apps.voice.rules.tickets import SAVED
+from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
+from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
 from mulin.core import gate
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Sealed
 
-_OF_A_VOICE = ("answered", "referred", "withdrawn", "petition_received", SAVED)
-_OF_A_MATTER = (
+_VOICE_EVENT_TYPES = ("answered", "referred", "withdrawn", "petition_received", TICKET_REPLY_SAVED)
+_MATTER_EVENT_TYPES = (
     *("opened", "asked", "handover_accepted", "promised", "brought_forward", "date_agreed", "milestone"),
     *("progress", "delivered", "explained", "reopened"),
 )
@@ -44,11 +44,17 @@ _PHRASES = {
     "petition_received": "转街道办按信访事项书面办理",
     "withdrawn": "来电人撤回诉求",
 }
-_ON_THE_WAY = {"promised", "brought_forward", "date_agreed", "milestone", "progress"}  # left out once it is finished
+_INTERIM_EVENT_TYPES = {
+    "promised",
+    "brought_forward",
+    "date_agreed",
+    "milestone",
+    "progress",
+}  # left out once it is finished
 _ENDINGS = {"delivered", "explained", "answered", "referred", "withdrawn"}
 
 
-class _Step(NamedTuple):
+class _ReplyStep(NamedTuple):
     seq: int
     verb: str
     actor: str
@@ -57,7 +63,7 @@ class _Step(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Reply:
+class HotlineReply:
     """The reply to a hotline ticket; `solved` and `satisfied` are the caller's own answers, or None."""
 
     voice: Voice
@@ -76,7 +82,13 @@ class Reply:
         """Return the caller's five-point satisfaction on the hotline's three-point scale."""
         if self.satisfied is None:
             return "未评价"
-        return "满意" if self.satisfied >= PLEASED else "基本满意" if self.satisfied == PLEASED - 1 else "不满意"
+        return (
+            "满意"
+            if self.satisfied >= SATISFIED_THRESHOLD
+            else "基本满意"
+            if self.satisfied == SATISFIED_THRESHOLD - 1
+            else "不满意"
+        )
 
 
 def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
@@ -89,7 +101,7 @@ def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
     )
 
 
-def list_unreplied(viewer: Viewer) -> QuerySet[Voice]:
+def list_unreplied_tickets(viewer: Viewer) -> QuerySet[Voice]:
     """Return the unreplied tickets whose deadline is not already tracked by a voice's or matter's clock."""
     watched = VoiceLink.objects.filter(
         voice=OuterRef("pk"), undone_at=None, matter__phase__in=[*LIVE], matter__ticket_due_at__isnull=False
@@ -100,11 +112,11 @@ def list_unreplied(viewer: Viewer) -> QuerySet[Voice]:
     return rows.filter(~Exists(watched) | Q(state=Voice.State.WITHDRAWN)).exclude(state=Voice.State.WAITING)
 
 
-def _spell_day(day: date) -> str:
+def _format_chinese_day(day: date) -> str:
     return f"{day.month}月{day.day}日"
 
 
-def _word_step(step: _Step, sealed: dict[str, str]) -> str:
+def _format_reply_step(step: _ReplyStep, sealed: dict[str, str]) -> str:
     facts = {
         name: sealed.get(value.get("sealed", ""), "") if isinstance(value, dict) else value
         for name, value in step.facts.items()
@@ -112,13 +124,17 @@ def _word_step(step: _Step, sealed: dict[str, str]) -> str:
     if "{due}" in _PHRASES[step.verb]:
         if "due" not in facts:
             return ""
-        facts["due"] = _spell_day(date.fromisoformat(facts["due"]))
+        facts["due"] = _format_chinese_day(date.fromisoformat(facts["due"]))
     facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
     phrase = _PHRASES[step.verb].format_map(defaultdict(str, facts)).rstrip("：")
-    return ("" if "elsewhere" in facts else _spell_day(step.day)) + phrase + ("" if phrase[-1] in "！？" else "。")
+    return (
+        ("" if "elsewhere" in facts else _format_chinese_day(step.day))
+        + phrase
+        + ("" if phrase[-1] in "！？" else "。")
+    )
 
 
-def _pick_steps(steps: Sequence[_Step], matter: Matter | None) -> list[_Step]:
+def _pick_reply_steps(steps: Sequence[_ReplyStep], matter: Matter | None) -> list[_ReplyStep]:
     """Keep the steps that a reply reports: the current assignee, and only the interim steps that still apply."""
     begun = max((step.seq for step in steps if step.verb == "reopened"), default=0)
     running = matter is not None and matter.phase in LIVE
@@ -126,12 +142,12 @@ def _pick_steps(steps: Sequence[_Step], matter: Matter | None) -> list[_Step]:
     return [
         step
         for step in steps
-        if (step.verb not in _ON_THE_WAY or (running and step.seq > begun))
+        if (step.verb not in _INTERIM_EVENT_TYPES or (running and step.seq > begun))
         and (step.verb not in {"asked", "progress", "milestone"} or step.seq == last[step.verb])
     ]
 
 
-def _find_assessment(link: VoiceLink, given: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
+def _find_caller_evaluation(link: VoiceLink, given: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
     """Return the caller's evaluation of the current round, or the negative one that reopened the matter."""
     hers = [one for one, head in given if head == (link.same_as_id or link.voice_id)]
     last, matter = hers[-1] if hers else None, link.matter
@@ -140,15 +156,15 @@ def _find_assessment(link: VoiceLink, given: Iterable[tuple[Evaluation, int]]) -
     return last if last.round == matter.round - 1 and matter.phase in LIVE and not last.solved else None
 
 
-class _Records:
+class _ReplyData:
     """The records from which several tickets' replies are built, loaded in a fixed number of queries."""
 
     def __init__(self, voices: Sequence[Voice]) -> None:
         links = VoiceLink.objects.filter(voice__in=voices, undone_at=None)
         self.links = {link.voice_id: link for link in links.select_related("matter__holder", "matter__thread")}
         matters = [link.matter for link in self.links.values()]
-        self.own = self.read_steps([voice.thread_id for voice in voices], _OF_A_VOICE)
-        self.shared = self.read_steps([matter.thread_id for matter in matters], _OF_A_MATTER)
+        self.own = self.read_steps([voice.thread_id for voice in voices], _VOICE_EVENT_TYPES)
+        self.shared = self.read_steps([matter.thread_id for matter in matters], _MATTER_EVENT_TYPES)
         own = [step for steps in self.own.values() for step in steps]
         seals = [step.facts["text"]["sealed"] for step in own if isinstance(step.facts.get("text"), dict)]
         self.sealed = {
@@ -165,29 +181,35 @@ class _Records:
             self.given[one.matter_id].append((one, head_of.get((one.matter_id, one.voice_id), 0)))
 
     @staticmethod
-    def read_steps(threads: Sequence[int], verbs: Sequence[str]) -> dict[int, list[_Step]]:
+    def read_steps(threads: Sequence[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
         rows = Entry.objects.filter(thread__in=threads, verb__in=verbs).order_by("seq")
-        found: dict[int, list[_Step]] = defaultdict(list)
+        found: dict[int, list[_ReplyStep]] = defaultdict(list)
         for thread, seq, verb, actor, at, payload in rows.values_list(
             "thread", "seq", "verb", "actor", "at", "payload"
         ):
-            found[thread].append(_Step(seq, verb, actor, to_local_date(at), json.loads(payload)))
+            found[thread].append(_ReplyStep(seq, verb, actor, to_local_date(at), json.loads(payload)))
         return found
 
-    def build_reply(self, voice: Voice) -> Reply:
+    def build_reply(self, voice: Voice) -> HotlineReply:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
         matter, own = link.matter if link else None, self.own.get(voice.thread_id, [])
-        every = self.shared.get(matter.thread_id, []) if matter else [step for step in own if step.verb != SAVED]
-        steps = _pick_steps(every, matter)
-        said = _find_assessment(link, self.given.get(link.matter_id, ())) if link else None
+        every = (
+            self.shared.get(matter.thread_id, [])
+            if matter
+            else [step for step in own if step.verb != TICKET_REPLY_SAVED]
+        )
+        steps = _pick_reply_steps(every, matter)
+        said = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         finished = matter is None or matter.phase in {*JUDGING, Phase.CLOSED}
-        draft = "".join(_word_step(step, self.sealed) for step in steps) + ("" if finished else "目前仍在办理。")
-        saved = next((step for step in reversed(own) if step.verb == SAVED), None)
+        draft = "".join(_format_reply_step(step, self.sealed) for step in steps) + (
+            "" if finished else "目前仍在办理。"
+        )
+        saved = next((step for step in reversed(own) if step.verb == TICKET_REPLY_SAVED), None)
         kept = self.sealed.get(saved.facts["text"]["sealed"], "") if saved and saved.facts else ""
-        since = "".join(_word_step(step, self.sealed) for step in steps if saved and step.seq > saved.seq)
+        since = "".join(_format_reply_step(step, self.sealed) for step in steps if saved and step.seq > saved.seq)
         handlers = [step.actor for step in every if step.verb in {"opened", "asked", "answered", "referred"}]
-        return Reply(
+        return HotlineReply(
             voice,
             matter,
             draft,
@@ -203,7 +225,7 @@ class _Records:
         )
 
 
-def build_replies(voices: Sequence[Voice]) -> Iterator[Reply]:
+def build_ticket_replies(voices: Sequence[Voice]) -> Iterator[HotlineReply]:
     """Yield the reply to each ticket; the caller must already have checked access to them."""
-    records = _Records(voices)
+    records = _ReplyData(voices)
     return map(records.build_reply, voices)

@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.routes import told
+from mulin.apps.voice.queries.routes import describe_assignment_reason
 from mulin.apps.voice.rules import clock
-from mulin.apps.voice.rules.pausing import PAUSES
-from mulin.apps.voice.rules.relayed import PARTS
+from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.apps.voice.rules.relayed import UNIT_ROLES
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.groups.queries import NAMES
 from mulin.core.language import format_deadline, format_short_date
@@ -30,7 +30,7 @@ from mulin.core.records.writing import EntryData, parse_entry_rows
 
 
 @dataclass(frozen=True)
-class Told:
+class HistoryLine:
     """One line of a voice's or matter's history: when, who, what, and its details."""
 
     at: datetime
@@ -44,16 +44,16 @@ class Told:
     facts: dict[str, Any] = field(default_factory=dict)
 
 
-def _day(text: str) -> str:
+def _format_iso_day(text: str) -> str:
     return format_short_date(date.fromisoformat(text))
 
 
-def _met(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_meeting_entry(fact: dict[str, Any]) -> tuple[str, str]:
     return _("会议 %(number)s 议过了") % {"number": fact["meeting"]}, fact["text"]
 
 
-def _promised(fact: dict[str, Any]) -> tuple[str, str]:
-    said = {"day": _day(fact["due"]), "number": fact.get("resolution", "")}
+def _describe_commitment_entry(fact: dict[str, Any]) -> tuple[str, str]:
+    said = {"day": _format_iso_day(fact["due"]), "number": fact.get("resolution", "")}
     if said["number"]:
         return _("按决议 %(number)s，承诺 %(day)s 前办好") % said, fact["what"]
     if fact.get("late"):
@@ -61,23 +61,26 @@ def _promised(fact: dict[str, Any]) -> tuple[str, str]:
     return _("承诺 %(day)s 前办好") % said, fact["what"]
 
 
-def _milestone(fact: dict[str, Any]) -> tuple[str, str]:
-    said = _("列入计划，下一步 %(day)s 前") % {"day": _day(fact["due"])}
+def _describe_milestone_entry(fact: dict[str, Any]) -> tuple[str, str]:
+    said = _("列入计划，下一步 %(day)s 前") % {"day": _format_iso_day(fact["due"])}
     if "until" not in fact:
         return said, fact["text"]
-    return said, fact["text"] + "\n" + _("社区同意以前，按%(day)s算") % {"day": _day(fact["until"])}
+    return said, fact["text"] + "\n" + _("社区同意以前，按%(day)s算") % {"day": _format_iso_day(fact["until"])}
 
 
-def _both(fact: dict[str, Any]) -> str:
-    return _("答应 %(first)s，现在 %(now)s") % {"first": _day(fact["was"]), "now": _day(fact["due"])}
+def _format_old_and_new_dates(fact: dict[str, Any]) -> str:
+    return _("答应 %(first)s，现在 %(now)s") % {
+        "first": _format_iso_day(fact["was"]),
+        "now": _format_iso_day(fact["due"]),
+    }
 
 
-def _about(fact: dict[str, Any]) -> str:
+def _format_commitment_and_reason(fact: dict[str, Any]) -> str:
     """Return the commitment that a date change concerns, and the reason given."""
     return "\n".join(part for part in (fact.get("what", ""), fact["text"]) if part)
 
 
-def _share(share: list[int]) -> str:
+def _format_evaluation_counts(share: list[int]) -> str:
     yes, judged, voices = share
     return _("%(voices)s 位反映人，%(judged)s 位评了，%(yes)s 位说解决了") % {
         "voices": voices,
@@ -86,24 +89,24 @@ def _share(share: list[int]) -> str:
     }
 
 
-def _told_to(fact: dict[str, Any]) -> str:
+def _describe_escalation_entry(fact: dict[str, Any]) -> str:
     name = fact["to_name"]
     if fact["step"] < clock.LEADERS:
         return _("晚了，报给%(to)s") % {"to": NAMES.translate_name(name)}
-    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(clock.LEADERS_OF))}
+    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(clock.LEADERS_SUFFIX))}
 
 
-def _ticket_due(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_ticket_deadline_entry(fact: dict[str, Any]) -> tuple[str, str]:
     if not fact["due"]:
         return _("不再按热线的时限算"), ""
     return _("热线的时限是 %(day)s") % {"day": format_deadline(datetime.fromisoformat(fact["due"]))}, ""
 
 
-def _to(fact: dict[str, Any]) -> dict[str, str]:
-    return {"unit": NAMES.translate_name(fact["to_name"]), "day": _day(fact["due"])}
+def _build_unit_and_day_params(fact: dict[str, Any]) -> dict[str, str]:
+    return {"unit": NAMES.translate_name(fact["to_name"]), "day": _format_iso_day(fact["due"])}
 
 
-Teller = Callable[[dict[str, Any]], tuple[str, str]]
+EntryDescriber = Callable[[dict[str, Any]], tuple[str, str]]
 
 _OUTCOMES: dict[str, Callable[[], str]] = {
     "solved": lambda: _("了结：反映人说解决了"),
@@ -116,7 +119,7 @@ _LEVELS: dict[int, Callable[[], str]] = {
     3: lambda: _("提请开会议一议"),
 }
 
-_TELL: dict[str, Teller] = {
+_DESCRIBERS: dict[str, EntryDescriber] = {
     "heard": lambda fact: (_("有人说了一件事，记下来了"), ""),
     "slip_issued": lambda fact: (_("补发了回执") if fact["again"] else _("发了回执"), fact.get("reason", "")),
     "corrected": lambda fact: (_("反映人补充了几句"), ""),
@@ -134,7 +137,7 @@ _TELL: dict[str, Teller] = {
     "ticket_reply_saved": lambda fact: (_("改写了给热线的回复"), ""),
     "ticket_replied": lambda fact: (_("回复了热线"), ""),
     "ticket_reply_taken_back": lambda fact: (_("改回还没有回复热线"), ""),
-    "ticket_due_set": _ticket_due,
+    "ticket_due_set": _describe_ticket_deadline_entry,
     "located": lambda fact: (_("写明了在哪里"), ""),
     "petition_received": lambda fact: (_("转给街道办书面办理"), ""),
     "petition_accepted": lambda fact: (_("出具了书面告知"), ""),
@@ -177,7 +180,7 @@ _TELL: dict[str, Teller] = {
     ),
     "recategorised": lambda fact: (
         _("改了类别：%(was)s → %(now)s")
-        % {"was": categories.name(fact["was"]), "now": categories.name(fact["category"])},
+        % {"was": categories.get_category_name(fact["was"]), "now": categories.get_category_name(fact["category"])},
         fact["reason"],
     ),
     "split": lambda fact: (
@@ -188,7 +191,7 @@ _TELL: dict[str, Teller] = {
     "edited": lambda fact: (_("改写了标题和说明"), fact["title"]),
     "asked": lambda fact: (
         _("请%(unit)s来办") % {"unit": NAMES.translate_name(fact["to_name"])},
-        "\n".join(part for part in (fact["text"], told(fact.get("why", ""))) if part),
+        "\n".join(part for part in (fact["text"], describe_assignment_reason(fact.get("why", ""))) if part),
     ),
     "handover_proposed": lambda fact: (
         _("想转给%(unit)s；对方答应以前，还由%(holder)s负责")
@@ -212,28 +215,34 @@ _TELL: dict[str, Teller] = {
         _("说不归他们管，当天交到%(unit)s") % {"unit": NAMES.translate_name(fact["back_to_name"])},
         fact["reason"],
     ),
-    "promised": _promised,
-    "brought_forward": lambda fact: (_("提前：%(days)s") % {"days": _both(fact)}, _about(fact)),
+    "promised": _describe_commitment_entry,
+    "brought_forward": lambda fact: (
+        _("提前：%(days)s") % {"days": _format_old_and_new_dates(fact)},
+        _format_commitment_and_reason(fact),
+    ),
     "date_proposed": lambda fact: (
-        _("提议改期：%(days)s") % {"days": _both(fact)}
+        _("提议改期：%(days)s") % {"days": _format_old_and_new_dates(fact)}
         if "was" in fact
-        else _("提议改到 %(day)s") % {"day": _day(fact["due"])},
-        _about(fact),
+        else _("提议改到 %(day)s") % {"day": _format_iso_day(fact["due"])},
+        _format_commitment_and_reason(fact),
     ),
     "date_agreed": lambda fact: (
-        _("社区同意改期：%(days)s") % {"days": _both(fact)} if "was" in fact else _("社区同意改期"),
-        _about(fact),
+        _("社区同意改期：%(days)s") % {"days": _format_old_and_new_dates(fact)} if "was" in fact else _("社区同意改期"),
+        _format_commitment_and_reason(fact),
     ),
-    "date_refused": lambda fact: (_("社区不同意改期，仍按原来的日子"), _about(fact)),
-    "milestone": _milestone,
+    "date_refused": lambda fact: (_("社区不同意改期，仍按原来的日子"), _format_commitment_and_reason(fact)),
+    "milestone": _describe_milestone_entry,
     "paused": lambda fact: (
-        _("时限停到 %(day)s：%(why)s") % {"day": _day(fact["until"]), "why": PAUSES[fact["reason"]]},
+        _("时限停到 %(day)s：%(why)s") % {"day": _format_iso_day(fact["until"]), "why": PAUSE_REASONS[fact["reason"]]},
         fact["text"],
     ),
     "resumed": lambda fact: (_("时限接着走"), ""),
-    "late_told": lambda fact: (_told_to(fact), ""),
-    "urged": lambda fact: (_("街道催办：请%(unit)s在%(day)s前回话") % _to(fact), fact["text"]),
-    "watched": lambda fact: (_("街道督办：由%(unit)s办，街道%(day)s再看") % _to(fact), fact["text"]),
+    "late_told": lambda fact: (_describe_escalation_entry(fact), ""),
+    "urged": lambda fact: (_("街道催办：请%(unit)s在%(day)s前回话") % _build_unit_and_day_params(fact), fact["text"]),
+    "watched": lambda fact: (
+        _("街道督办：由%(unit)s办，街道%(day)s再看") % _build_unit_and_day_params(fact),
+        fact["text"],
+    ),
     "unwatched": lambda fact: (_("街道不再督办"), fact["text"]),
     "missed": lambda _fact: (_("有一项过了答应的日子，还没有办完"), ""),
     "progress": lambda fact: (_("报告进展"), fact["text"]),
@@ -246,19 +255,19 @@ _TELL: dict[str, Teller] = {
         _("一位反映人评：解决了") if fact["solved"] else _("一位反映人评：没有解决"),
         "",
     ),
-    "settled": lambda fact: (_OUTCOMES[fact["outcome"]](), _share(fact["share"])),
+    "settled": lambda fact: (_OUTCOMES[fact["outcome"]](), _format_evaluation_counts(fact["share"])),
     "recounted": lambda fact: (
         _("有人评的是分出去的那件事，重新算过。") + _OUTCOMES[fact["outcome"]](),
-        _share(fact["share"]),
+        _format_evaluation_counts(fact["share"]),
     ),
     "reopened": lambda fact: (
         _("没有解决，重新打开，%(level)s：%(holder)s")
         % {"level": _LEVELS[fact["level"]](), "holder": NAMES.translate_name(fact["holder_name"])},
-        _share(fact["share"]) if fact["share"][1] else "",
+        _format_evaluation_counts(fact["share"]) if fact["share"][1] else "",
     ),
     "said_again": lambda fact: (_("反映人说：又出问题了"), ""),
-    "met": _met,
-    "discussed": _met,
+    "met": _describe_meeting_entry,
+    "discussed": _describe_meeting_entry,
     "released": lambda fact: (_("决议 %(resolution)s 撤销了，这一项不再办") % fact, fact["what"]),
     "merged": lambda fact: (_("并入 %(number)s") % {"number": fact["into"]}, fact["reason"]),
     "unmerged": lambda fact: (_("重新分开"), fact["reason"]),
@@ -267,19 +276,19 @@ _TELL: dict[str, Teller] = {
     "called": lambda fact: (_("窗口联系过反映人了"), ""),
 }
 
-COMPUTED: dict[str, Callable[[], str]] = {  # nobody decides these: they follow
+AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # nobody decides these: they follow
     **dict.fromkeys(("settled", "recounted", "reopened"), lambda: _("按评议结果")),
     "late_told": lambda: _("按时限"),
     "missed": lambda: _("按时限"),
     "speakers_marked": lambda: _("按人数算"),
 }
-OF_A_TICKET = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
-PRIVATE = OF_A_TICKET | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
-OF_A_VOICE = (PRIVATE - {"corrected"}) | {  # the rest under its number is the story of the matter that it began
+TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
+PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
+VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {  # the rest under its number is the story of the matter that it began
     *("heard", "speaker_corrected", "answered", "passed_on", "referred", "withdrawn", "entered_by_mistake"),
     *("redacted", "linked_to", "unlinked_from", "opened", "petition_received"),
 }
-TO_HER: dict[str, Callable[[], str]] = {  # what the speaker did, told to herself: 您 goes before it
+SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, told to herself: 您 goes before it
     "heard": lambda: _("说了这件事，记下来了"),
     "slip_issued": lambda: _("拿到了回执"),
     "corrected": lambda: _("补充了几句"),
@@ -291,23 +300,23 @@ TO_HER: dict[str, Callable[[], str]] = {  # what the speaker did, told to hersel
 }
 
 
-def tell(line: EntryData) -> tuple[str, str]:
+def describe_voice_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and detail text of one voice or matter entry."""
-    return _TELL[line.verb](line.payload)
+    return _DESCRIBERS[line.verb](line.payload)
 
 
-def _for_unit(line: EntryData, told: dict[str, str], worker: str) -> str:
+def _describe_actor_for_unit(line: EntryData, told: dict[str, str], worker: str) -> str:
     """Name the unit for which a worker recorded an entry, with who in the unit said so, and when."""
     names = {"unit": told.get(line.on_behalf_of, ""), "worker": worker}
     if "relayed" not in line.payload:
         return _("%(unit)s（%(worker)s代记）") % names
     by, at = line.payload["relayed"]["by"], datetime.fromisoformat(line.payload["relayed"]["at"]).astimezone(ZONE)
-    said = told.get(by, "").rpartition(" · ")[2] or str(PARTS.get(by, ""))
+    said = told.get(by, "").rpartition(" · ")[2] or str(UNIT_ROLES.get(by, ""))
     names |= {"said": said, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
     return _("%(unit)s（%(said)s %(at)s 说的，%(worker)s代记）") % names
 
 
-def story(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[Told]:
+def build_thread_history(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[HistoryLine]:
     """Return a thread's history lines, oldest first, in four queries for any length.
 
     `private` addresses the speaker. `unabridged` is for staff and includes the steps hidden from the public.
@@ -321,24 +330,24 @@ def story(thread: Thread, *, private: bool = False, unabridged: bool = False) ->
     told = get_public_actor_names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
     result = []
     for row, line in zip(rows, lines, strict=True):
-        if line.verb not in _TELL or (line.verb in PRIVATE and not (private or unabridged)):
+        if line.verb not in _DESCRIBERS or (line.verb in PRIVATE and not (private or unabridged)):
             continue
         if line.verb == "recording_converted":  # only the register says it: it is no step of the matter
             continue
-        what, text = tell(line)
+        what, text = describe_voice_entry(line)
         who = told.get(line.actor) or get_resident_label(line)
-        if line.verb in COMPUTED:
-            who = COMPUTED[line.verb]()
+        if line.verb in AUTOMATIC_ACTOR_LABELS:
+            who = AUTOMATIC_ACTOR_LABELS[line.verb]()
         if line.on_behalf_of.startswith("unit:"):
-            who = _for_unit(line, told, who)
+            who = _describe_actor_for_unit(line, told, who)
         elif line.on_behalf_of:
             who = _("反映人（%(worker)s代办）") % {"worker": who}
-        if private and line.verb in TO_HER and "anew" not in line.payload:
-            what = TO_HER[line.verb]()
+        if private and line.verb in SECOND_PERSON_TEXTS and "anew" not in line.payload:
+            what = SECOND_PERSON_TEXTS[line.verb]()
             if not lines[0].payload.get("unit"):  # of a unit's own words it matters who in the house said them
                 worker = told.get(line.actor)
                 who = _("您（%(worker)s代办）") % {"worker": worker} if worker else _("您")
         kept = tuple(photos[name] for name in line.payload.get("photos", ()) if name in photos)
         heard = datetime.fromisoformat(line.payload["heard_at"]) if "heard_at" in line.payload else None
-        result.append(Told(line.at, who, what, text, line.verb, row.seq, kept, heard, line.payload))
+        result.append(HistoryLine(line.at, who, what, text, line.verb, row.seq, kept, heard, line.payload))
     return result

@@ -8,8 +8,8 @@ from typing import Any
 from django.db.models import Count, F, OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
-from mulin.apps.voice.queries.counted import once
-from mulin.apps.voice.queries.matters import ROWS, in_state
+from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.matters import ROWS, build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.groups.models import Group
 from mulin.core.records.days import to_local_date
@@ -18,50 +18,52 @@ STATES = ("asked", "running", "late")
 NAMED = ("title", "thread__number", "holder__name", "holder__name_en")
 
 
-def units_of(uuids: frozenset[str]) -> list[Group]:
+def list_units_by_uuid(uuids: frozenset[str]) -> list[Group]:
     """Return the units with these uuids, such as a viewer's groups."""
     return list(Group.objects.filter(uuid__in=uuids).order_by("pk"))
 
 
-def theirs(units: tuple[int, ...]) -> QuerySet[Matter]:
+def list_active_unit_matters(units: tuple[int, ...]) -> QuerySet[Matter]:
     """Return the live matters that these units hold or on which they have an open commitment."""
     owed = Commitment.objects.filter(owner__in=units, delivered_at=None, dropped_at=None).values("matter")
     return Matter.objects.filter(Q(holder__in=units) | Q(pk__in=owed), phase__in=[*LIVE])
 
 
-def _owed(units: tuple[int, ...]) -> QuerySet[Commitment]:
+def _list_commitments_held_elsewhere(units: tuple[int, ...]) -> QuerySet[Commitment]:
     """Return these units' open commitments on matters that other units hold."""
     open_ = Commitment.objects.filter(owner__in=units, delivered_at=None, dropped_at=None, matter__phase__in=[*LIVE])
     return open_.exclude(matter__holder__in=units)
 
 
-def match_late(units: tuple[int, ...], now: datetime) -> Q:
+def match_unit_overdue(units: tuple[int, ...], now: datetime) -> Q:
     """Return the condition for a unit's overdue matters: its own by their deadline, others' by its commitments."""
-    missed = _owed(units).filter(due_on__lt=to_local_date(now)).values("matter")
-    cut_short = Q(pk__in=_owed(units).values("matter"), ticket_due_at__lte=now)
-    return Q(in_state("late", now), holder__in=units) | Q(pk__in=missed) | cut_short
+    missed = _list_commitments_held_elsewhere(units).filter(due_on__lt=to_local_date(now)).values("matter")
+    cut_short = Q(pk__in=_list_commitments_held_elsewhere(units).values("matter"), ticket_due_at__lte=now)
+    return Q(build_state_condition("late", now), holder__in=units) | Q(pk__in=missed) | cut_short
 
 
-def list_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet[Matter]:
+def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet[Matter]:
     """Return the units' matters, earliest deadline first; `past` adds the finished ones that they held.
 
     `promised_on` is the units' own due date in a matter that another unit holds.
     """
-    rows = theirs(units)
+    rows = list_active_unit_matters(units)
     if past:
         rows = Matter.objects.filter(Q(pk__in=rows.values("pk")) | Q(holder__in=units)).exclude(phase=Phase.MERGED)
-    own_day = Subquery(_owed(units).filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1])
+    own_day = Subquery(
+        _list_commitments_held_elsewhere(units).filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1]
+    )
     return rows.annotate(promised_on=own_day).order_by(F("due_at").asc(nulls_last=True), "-pk")
 
 
-def count_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, int]:
+def count_unit_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, int]:
     """Count the units' matters that are awaiting acceptance, running and overdue."""
-    when = {name: in_state(name, now) for name in STATES} | {"late": match_late(units, now)}
+    when = {name: build_state_condition(name, now) for name in STATES} | {"late": match_unit_overdue(units, now)}
     sums = {name: Count("pk", filter=when[name]) for name in STATES}
-    return once(lambda: theirs(units).aggregate(**sums), STATES, units, now=now)
+    return cache_count(lambda: list_active_unit_matters(units).aggregate(**sums), STATES, units, now=now)
 
 
-def held_by_others(*, units: tuple[int, ...], uuids: frozenset[str]) -> tuple[list[Matter], list[Matter]]:
+def list_offered_and_escalated(*, units: tuple[int, ...], uuids: frozenset[str]) -> tuple[list[Matter], list[Matter]]:
     """Return, in one query, the matters offered to these units and those escalated after they committed."""
     promised = Commitment.objects.filter(owner__in=units).values("matter")
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
@@ -71,7 +73,7 @@ def held_by_others(*, units: tuple[int, ...], uuids: frozenset[str]) -> tuple[li
     return [row for row in rows if row.handover in uuids], [row for row in rows[::-1] if row.handover not in uuids]
 
 
-def wanted_calls(*, units: tuple[int, ...]) -> QuerySet[CallRequest, Any]:
+def list_unit_call_requests(*, units: tuple[int, ...]) -> QuerySet[CallRequest, Any]:
     """Return the units' ten latest call requests with their outcomes."""
     rows = CallRequest.objects.filter(unit__in=units).order_by("-asked_at")
     return rows.values("matter__title", "text", "done_at", "outcome")[:10]

@@ -15,11 +15,11 @@ from django.db.models.functions import Coalesce, Right, RowNumber
 from django.shortcuts import get_object_or_404
 
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.counted import community
-from mulin.apps.voice.queries.from_speakers import Added, from_her
-from mulin.apps.voice.queries.matters import WHOLE, last_moment, may_say_again
-from mulin.apps.voice.queries.staff import answers_for_it
-from mulin.apps.voice.queries.timeline import Told, story
+from mulin.apps.voice.queries.counted import select_community_path
+from mulin.apps.voice.queries.from_speakers import Supplement, list_voice_supplements
+from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
+from mulin.apps.voice.queries.staff import is_speaker_in_responsible_unit
+from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -32,15 +32,15 @@ from mulin.core.records.models import Entry, Sealed
 from mulin.core.records.queries import annotate_register_head
 from mulin.core.records.writing import parse_entry_rows
 
-MOBILE = 11  # digits of a number; a country code may stand before them
-A_RUN = 200  # slips of one print run
-TOGETHER = 80  # voices whose numbers fit into one address
+MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before them
+MAX_BATCH_SIZE = 200  # slips of one print run
+MAX_NUMBERS_IN_URL = 80  # voices whose numbers fit into one address
 NAMED = ("thread__number", "thread__title")
 SPLIT = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
-GROUND = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
+PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
 
-def waiting(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
+def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     """Return the waiting voices that the viewer may read, earliest deadline first."""
     rows = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
     rows = rows.filter(place_path__below=within) if within else rows
@@ -48,34 +48,43 @@ def waiting(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     return rows.select_related("thread", "words", "place").only(*shown).order_by("due_at", "pk")
 
 
-def fold_same_words(rows: QuerySet[Voice]) -> QuerySet[Voice]:
+def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
     """Keep only the first due of each community's voices with identical text; `same` counts them.
 
     Filters added later still apply before the collapsing.
     """
-    heap = [F("words__text"), community()]
+    heap = [F("words__text"), select_community_path()]
     rank = Window(RowNumber(), partition_by=heap, order_by=["due_at", "pk"])
     return rows.annotate(same=Window(Count("pk"), partition_by=heap), rank=rank).filter(rank=1)
 
 
-def ticked(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[Voice]:
+def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[Voice]:
     """Return waiting voices by number; `heaps` adds the identical ones that share their row in the list."""
-    rows = gate.filter_visible(waiting(viewer), viewer, "list").defer(None)
+    rows = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list").defer(None)
     named = Q(thread__number__in=numbers)
     if not heaps:
         return rows.filter(named)
-    same = rows.filter(named).alias(home=community()).filter(home=OuterRef("home"), words__text=OuterRef("words__text"))
-    return rows.alias(home=community()).filter(named | Q(Exists(same), words__shredded_at=None))
+    same = (
+        rows.filter(named)
+        .alias(home=select_community_path())
+        .filter(home=OuterRef("home"), words__text=OuterRef("words__text"))
+    )
+    return rows.alias(home=select_community_path()).filter(named | Q(Exists(same), words__shredded_at=None))
 
 
-def after(voice: Voice, viewer: Viewer) -> str:
+def find_next_waiting_number(voice: Voice, viewer: Viewer) -> str:
     """Return the number of the next waiting voice that the viewer may handle, or "" at the end of the list."""
     behind = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk) if voice.due_at else Q()
-    rows = waiting(viewer).filter(viewer.build_scope_filter("matter.open")).filter(behind).exclude(pk=voice.pk)
+    rows = (
+        list_unhandled_voices(viewer)
+        .filter(viewer.build_scope_filter("matter.open"))
+        .filter(behind)
+        .exclude(pk=voice.pk)
+    )
     return rows.values_list("thread__number", flat=True).first() or ""
 
 
-def same_words(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
+def list_identical_voices(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
     """Return the community's other waiting voices with exactly the same text."""
     rows = Voice.objects.filter(
         viewer.build_scope_filter("matter.open"),
@@ -87,33 +96,33 @@ def same_words(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
     return rows.exclude(pk=voice.pk).order_by("pk")
 
 
-def splittable(matter: Matter) -> list[Voice]:
+def list_splittable_voices(matter: Matter) -> list[Voice]:
     """Return a matter's first hundred voices that can be split off, because no matter bears their number."""
     rows = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
     rows = rows.select_related("thread", "words", "place").only(*SPLIT)
     return list(rows.order_by("pk")[:100])
 
 
-def typed(viewer: Viewer) -> QuerySet[Voice]:
+def list_voices_typed_by(viewer: Viewer) -> QuerySet[Voice]:
     """Return the active voices that the viewer typed in, except hotline tickets and imports."""
     rows = Voice.objects.filter(recorded_by=viewer.ref, ticket="").exclude(state__in=Voice.GONE)
     return rows.exclude(channel=Channel.IMPORT)
 
 
-def without_slip(rows: QuerySet[Voice]) -> list[str]:
+def list_numbers_without_receipt(rows: QuerySet[Voice]) -> list[str]:
     """Return one print run's worth of voice numbers without a receipt, so that issued receipts stay valid."""
     waiting = rows.filter(slip_printed_at=None).order_by("pk")
-    return list(waiting.values_list("thread__number", flat=True)[:A_RUN])
+    return list(waiting.values_list("thread__number", flat=True)[:MAX_BATCH_SIZE])
 
 
-def stack_of(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
+def list_batch_voices(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
     """Return the viewer's own voices in one intake batch, latest first, without retyped ones."""
-    rows = typed(viewer).filter(stack=stack)
+    rows = list_voices_typed_by(viewer).filter(stack=stack)
     rows = gate.filter_visible(rows, viewer, "list")
     return rows.select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by").order_by("-pk")
 
 
-def reached_at(number: str) -> Q:
+def match_speaker_phone(number: str) -> Q:
     """Return the condition that a voice's or its speaker's phone number contains these digits."""
     given = (
         Voice.objects.filter(confidential=False)
@@ -128,13 +137,13 @@ def reached_at(number: str) -> Q:
     return Q(pk__in=given.filter(bare__contains=number).values("pk")) | Q(speaker__in=hers.values("pk"))
 
 
-def spoke_as(words: str, communities: Iterable[str]) -> Q:
+def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
     """Return the condition that a voice's unregistered speaker gave this name or door."""
     doors = [door for path in communities if (door := find_place_by_address(path, words)) and door.kind == Kind.DOOR]
     return Q(speaker=None, confidential=False) & (Q(speaker_name=words) | Q(address=words) | Q(place__in=doors))
 
 
-def gave(number: str) -> QuerySet[Voice, dict[str, int]]:
+def list_speakers_by_given_phone(number: str) -> QuerySet[Voice, dict[str, int]]:
     """Return the keys of the people who gave this phone number with a voice."""
     given = (
         Voice.objects.exclude(speaker_phone="")
@@ -145,21 +154,21 @@ def gave(number: str) -> QuerySet[Voice, dict[str, int]]:
 
 
 @dataclass(frozen=True)
-class OpenStack:
+class UnprintedBatch:
     """An intake batch that was interrupted before its receipts were printed."""
 
     stack: uuid.UUID
     typed: int
 
 
-def open_stacks(viewer: Viewer) -> list[OpenStack]:
+def list_unprinted_batches(viewer: Viewer) -> list[UnprintedBatch]:
     """Return the viewer's intake batches that have unprinted receipts."""
     rows = Voice.objects.filter(recorded_by=viewer.ref, stack__isnull=False, slip_printed_at__isnull=True)
     stacks = rows.exclude(state__in=Voice.GONE).values_list("stack").annotate(typed=Count("pk")).order_by("stack")
-    return [OpenStack(stack, typed) for stack, typed in stacks]
+    return [UnprintedBatch(stack, typed) for stack, typed in stacks]
 
 
-def _sealed_of(thread_id: int, verb: str, field: str) -> str:
+def _read_latest_sealed_text(thread_id: int, verb: str, field: str) -> str:
     entry = Entry.objects.filter(thread_id=thread_id, verb=verb).order_by("-seq").first()
     if entry is None:
         return ""
@@ -167,12 +176,12 @@ def _sealed_of(thread_id: int, verb: str, field: str) -> str:
     return row.text if row else ""
 
 
-def read_answer(voice: Voice) -> str:
+def read_direct_answer(voice: Voice) -> str:
     """Return the answer given to a voice on the spot, or "" if there was none."""
-    return _sealed_of(voice.thread_id, "answered", "text")
+    return _read_latest_sealed_text(voice.thread_id, "answered", "text")
 
 
-class Reply(NamedTuple):
+class UnitReply(NamedTuple):
     """A unit's public reply to a matter's speakers."""
 
     unit: str
@@ -181,14 +190,14 @@ class Reply(NamedTuple):
 
 
 @dataclass(frozen=True)
-class OwnPage:
+class SpeakerPage:
     """The data that a speaker sees with a receipt or card."""
 
     voice: Voice
-    added: list[Added]  # by her, the newest first
-    replies: list[Reply]  # of units to those who spoke
+    added: list[Supplement]  # by her, the newest first
+    replies: list[UnitReply]  # of units to those who spoke
     answer: str
-    story: list[Told]
+    story: list[HistoryLine]
     matter: Matter | None
     window_ends: datetime | None  # the last moment to judge
     judged: Evaluation | None  # her own answer, by whichever of her slips
@@ -203,29 +212,31 @@ class OwnPage:
 
 
 @cache
-def _links() -> QuerySet[VoiceLink]:
+def _get_active_links_queryset() -> QuerySet[VoiceLink]:
     """Return the base queryset of active links; `said` means the speaker has evaluated the current round."""
     rows = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
-    related = (f"matter__{name}" for name in WHOLE)
-    return annotate_register_head(rows.annotate(said=_said("matter", "first")).select_related(*related))
+    related = (f"matter__{name}" for name in PAGE_RELATIONS)
+    return annotate_register_head(
+        rows.annotate(said=_match_already_evaluated("matter", "first")).select_related(*related)
+    )
 
 
-def _judged(matter: int, first: int, turn: int) -> QuerySet[Evaluation]:
+def _list_speaker_evaluations(matter: int, first: int, turn: int) -> QuerySet[Evaluation]:
     """Return a speaker's evaluations of one round, through any of that speaker's voices, latest first."""
     hers = VoiceLink.objects.filter(matter=matter, same_as=first).values("voice")
     rows = Evaluation.objects.filter(Q(voice=first) | Q(voice__in=hers), matter=matter, round=turn)
     return rows.select_related("comment").order_by("-pk")
 
 
-def _replies_to(added: list[Added], matter: Matter | None) -> list[Reply]:
+def _list_replies_since_supplement(added: list[Supplement], matter: Matter | None) -> list[UnitReply]:
     """Return the units' latest three replies that came after the speaker's first supplement."""
     if not added or matter is None:
         return []
     said = parse_entry_rows(Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")[:3])
-    return [Reply(line.payload["unit"], line.payload["text"], line.at) for line in said if line.at >= added[-1].at]
+    return [UnitReply(line.payload["unit"], line.payload["text"], line.at) for line in said if line.at >= added[-1].at]
 
 
-def own(viewer: Viewer, number: str) -> Voice:
+def get_own_voice_or_404(viewer: Viewer, number: str) -> Voice:
     """Return the voice with this number if the viewer is its speaker or holds its receipt."""
     rows = Voice.objects.select_related("thread", "place", "spot", "words", "speaker", "speaker_group", "petition")
     voice = get_object_or_404(rows, thread__number=number)
@@ -233,7 +244,7 @@ def own(viewer: Viewer, number: str) -> Voice:
     return voice
 
 
-def known_better(voice: Voice, matter: Matter) -> bool:
+def has_verified_twin_voice(voice: Voice, matter: Matter) -> bool:
     """Return whether an unverified voice claims the identity of a registered speaker in the same matter.
 
     Nobody checked a name and number that were entered online, so only the verified voice may evaluate.
@@ -245,71 +256,73 @@ def known_better(voice: Voice, matter: Matter) -> bool:
     return links.filter(first__in=hers, voice__speaker__isnull=False).exists()
 
 
-def own_page(voice: Voice, *, now: datetime) -> OwnPage:
+def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     """Build the data of a voice's page for its speaker."""
-    link = min(_links().filter(voice=voice), key=lambda one: one.matter_id, default=None)
+    link = min(_get_active_links_queryset().filter(voice=voice), key=lambda one: one.matter_id, default=None)
     matter = link.matter if link else None
     judged = None
     if link and getattr(link, "said", False):
-        judged = _judged(link.matter_id, link.same_as_id or voice.pk, link.matter.round).first()
+        judged = _list_speaker_evaluations(link.matter_id, link.same_as_id or voice.pk, link.matter.round).first()
     live = voice.state not in Voice.GONE
     judging = (
         matter is not None and matter.phase in JUDGING and (matter.window_ends is None or now < matter.window_ends)
     )
     follows = live and link is not None and not link.judges
-    added = from_her(voice, matter)
+    added = list_voice_supplements(voice, matter)
     asked = matter if live and judging and judged is None else None
-    staff = asked is not None and answers_for_it(voice, asked)
-    better = asked is not None and not staff and known_better(voice, asked)
-    return OwnPage(
+    staff = asked is not None and is_speaker_in_responsible_unit(voice, asked)
+    better = asked is not None and not staff and has_verified_twin_voice(voice, asked)
+    return SpeakerPage(
         voice=voice,
         added=added,
-        replies=_replies_to(added, matter),
-        answer=read_answer(voice) if matter is None else "",
-        story=story(voice.thread, private=True) if matter is None else [],
+        replies=_list_replies_since_supplement(added, matter),
+        answer=read_direct_answer(voice) if matter is None else "",
+        story=build_thread_history(voice.thread, private=True) if matter is None else [],
         matter=matter,
-        window_ends=last_moment(matter.window_ends) if matter else None,
+        window_ends=to_last_second(matter.window_ends) if matter else None,
         judged=judged,
         follows=follows,
         staff=staff,
         known_better=better,
         live=live,
         may_judge=asked is not None and not (follows or staff or better),
-        may_say_again=live and not follows and matter is not None and may_say_again(matter, now=now),
+        may_say_again=live and not follows and matter is not None and can_report_recurrence(matter, now=now),
         rung=link if link and link.rung_round == link.matter.round else None,
         head=getattr(link, "head", ""),
     )
 
 
-def _said(matter: str, first: str) -> Exists:
+def _match_already_evaluated(matter: str, first: str) -> Exists:
     """Return the condition that a speaker evaluated the current round, through `first` or another own voice."""
     given = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
     return Exists(given.filter(Q(voice=OuterRef(first)) | Exists(links.filter(same_as=OuterRef(OuterRef(first))))))
 
 
-def _left_without_card() -> Exists:
+def _match_departed_speaker() -> Exists:
     """Return the condition that a person with the voice's name and phone number has died or moved away."""
     gone = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
     return Exists(
-        gone.alias(bare=Right(phone.build_phone_digits_expression("phone"), MOBILE)).filter(bare=OuterRef("given"))
+        gone.alias(bare=Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)).filter(
+            bare=OuterRef("given")
+        )
     )
 
 
-def to_ask(viewer: Viewer) -> QuerySet[Voice]:
+def list_voices_awaiting_evaluation(viewer: Viewer) -> QuerySet[Voice]:
     """Return one voice per speaker who has yet to evaluate, with its matter's title as `about`."""
-    return _unasked().filter(viewer.build_scope_filter("voice.judge"))
+    return _get_unevaluated_voices_queryset().filter(viewer.build_scope_filter("voice.judge"))
 
 
 @cache
-def _unasked() -> QuerySet[Voice]:
+def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
     return (
         Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
         .filter(links__same_as=None, links__judges=True, speaker__left_on=None)
         .exclude(state__in=Voice.GONE)
-        .filter(~_said("links__matter", "pk"))
-        .alias(given=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE))
-        .filter(~_left_without_card())
+        .filter(~_match_already_evaluated("links__matter", "pk"))
+        .alias(given=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS))
+        .filter(~_match_departed_speaker())
         # The call list searches this name; a confidential caller must not be found by it.
         .alias(open_name=Case(When(confidential=False, then="speaker_name")))
         .annotate(about=F("links__matter__title"))
@@ -318,7 +331,7 @@ def _unasked() -> QuerySet[Voice]:
     )
 
 
-def calls(viewer: Viewer) -> QuerySet[CallRequest]:
+def list_open_call_requests(viewer: Viewer) -> QuerySet[CallRequest]:
     """Return units' open requests to contact speakers, oldest first."""
     rows = CallRequest.objects.filter(done_at__isnull=True).filter(
         viewer.build_scope_filter("voice.record", "matter__place_path")
@@ -327,32 +340,34 @@ def calls(viewer: Viewer) -> QuerySet[CallRequest]:
 
 
 @cache
-def _latest() -> QuerySet[Voice]:
+def _get_recent_voices_queryset() -> QuerySet[Voice]:
     """Return the base queryset of recent voices, built once because of its subqueries; only copies are run."""
     rows = Voice.objects.exclude(state__in=Voice.GONE)
     rows = rows.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *NAMED)
-    return rows.annotate(to_judge=Exists(_unjudged().filter(voice=OuterRef("pk")))).order_by("-recorded_at", "-pk")
+    return rows.annotate(to_judge=Exists(_list_links_awaiting_evaluation().filter(voice=OuterRef("pk")))).order_by(
+        "-recorded_at", "-pk"
+    )
 
 
-def latest_of(person: str) -> list[Voice]:
+def list_recent_person_voices(person: str) -> list[Voice]:
     """Return a resident's last five voices, with only their number, title, time and state.
 
     `to_judge` means that the voice's matter awaits this resident's evaluation.
     """
-    return list(_latest().filter(speaker__uuid=person)[:5])
+    return list(_get_recent_voices_queryset().filter(speaker__uuid=person)[:5])
 
 
-def _unjudged() -> QuerySet[VoiceLink]:
+def _list_links_awaiting_evaluation() -> QuerySet[VoiceLink]:
     links = VoiceLink.objects.filter(undone_at=None, judges=True, matter__phase__in=[*JUDGING])
-    return links.annotate(first=Coalesce("same_as", "voice")).filter(~_said("matter", "first"))
+    return links.annotate(first=Coalesce("same_as", "voice")).filter(~_match_already_evaluated("matter", "first"))
 
 
-def asked_of(rows: Sequence[Voice]) -> set[int]:
+def find_keys_awaiting_evaluation(rows: Sequence[Voice]) -> set[int]:
     """Return the primary keys of those voices whose matter awaits their speaker's evaluation."""
-    return set(_unjudged().filter(voice__in=rows).values_list("voice_id", flat=True))
+    return set(_list_links_awaiting_evaluation().filter(voice__in=rows).values_list("voice_id", flat=True))
 
 
-def of_unit(unit: Group) -> QuerySet[Voice]:
+def list_unit_voices(unit: Group) -> QuerySet[Voice]:
     """Return the voices that a unit submitted itself, latest first."""
     rows = Voice.objects.filter(speaker_group=unit).exclude(state__in=Voice.GONE)
     return rows.select_related("thread", "words").order_by("-recorded_at", "-pk")

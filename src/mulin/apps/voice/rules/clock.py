@@ -16,11 +16,11 @@ from mulin.core.records.workdays import WorkingCalendar
 
 WEEKDAYS = WorkingCalendar()
 COMMUNITY, OFFICE, LEADERS = STEPS = (1, 2, 3)
-LEADERS_OF = "领导班子"  # follows the office's name in the register
+LEADERS_SUFFIX = "领导班子"  # follows the office's name in the register
 
 
 @dataclass(frozen=True)
-class Allowance:
+class TimeAllowance:
     """The time allowed for a matter: whole hours, or whole days or working days ending at midnight."""
 
     hours: int = 0
@@ -28,7 +28,7 @@ class Allowance:
     working_days: int = 0
 
 
-class Nearness(StrEnum):
+class DeadlineNearness(StrEnum):
     """The nearness of a deadline: none, far, soon or overdue."""
 
     NONE = "none"
@@ -37,7 +37,7 @@ class Nearness(StrEnum):
     LATE = "late"
 
 
-def due(start: datetime, allowance: Allowance, calendar: WorkingCalendar = WEEKDAYS) -> datetime:
+def add_time_allowance(start: datetime, allowance: TimeAllowance, calendar: WorkingCalendar = WEEKDAYS) -> datetime:
     """Return the deadline for a start time and allowance; the starting day is not counted."""
     if allowance.hours:
         return start + timedelta(hours=allowance.hours)
@@ -46,84 +46,88 @@ def due(start: datetime, allowance: Allowance, calendar: WorkingCalendar = WEEKD
     return end_of_day(to_local_date(start) + timedelta(days=allowance.days))
 
 
-def last_day(end: datetime) -> date:
+def to_deadline_day(end: datetime) -> date:
     """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
     return to_local_date(end - timedelta(microseconds=1))
 
 
-def stood(at: datetime, until: date) -> int:
+def count_pause_days(at: datetime, until: date) -> int:
     """Count the days of a pause from a moment to the end of the day `until`."""
     return (until - to_local_date(at)).days + 1
 
 
-def gone(paused_at: datetime, at: datetime) -> int:
+def count_elapsed_pause_days(paused_at: datetime, at: datetime) -> int:
     """Count the days used by a pause that was ended early."""
     return (to_local_date(at) - to_local_date(paused_at)).days
 
 
-def paused(end: datetime, *, at: datetime, until: date, working: WorkingCalendar | None = None) -> datetime:
+def extend_deadline_for_pause(
+    end: datetime, *, at: datetime, until: date, working: WorkingCalendar | None = None
+) -> datetime:
     """Return a deadline extended by a pause from `at` to the end of the day `until`.
 
     A deadline at midnight moves by whole days (working days, if a calendar is given); one in hours moves by
     the exact time.
     """
-    if end_of_day(last_day(end)) != end:
+    if end_of_day(to_deadline_day(end)) != end:
         return end + (end_of_day(until) - at)
     if working is not None:
-        return end_of_day(working.add_working_days(last_day(end), working.count_working_days(to_local_date(at), until)))
-    return end_of_day(last_day(end) + timedelta(days=stood(at, until)))
+        return end_of_day(
+            working.add_working_days(to_deadline_day(end), working.count_working_days(to_local_date(at), until))
+        )
+    return end_of_day(to_deadline_day(end) + timedelta(days=count_pause_days(at, until)))
 
 
-def resumed(
+def compute_resumed_deadline(
     unpaused: datetime, *, paused_at: datetime, at: datetime, working: WorkingCalendar | None = None
 ) -> datetime:
     """Return the deadline after a pause is ended early at `at`; `unpaused` is the deadline without the pause."""
-    if end_of_day(last_day(unpaused)) != unpaused:
+    if end_of_day(to_deadline_day(unpaused)) != unpaused:
         return unpaused + (at - paused_at)
     if working is not None:
         stood_still = working.count_working_days(to_local_date(paused_at), to_local_date(at) - timedelta(days=1))
-        return end_of_day(working.add_working_days(last_day(unpaused), stood_still))
-    return end_of_day(last_day(unpaused) + timedelta(days=gone(paused_at, at)))
+        return end_of_day(working.add_working_days(to_deadline_day(unpaused), stood_still))
+    return end_of_day(to_deadline_day(unpaused) + timedelta(days=count_elapsed_pause_days(paused_at, at)))
 
 
-def older(end: datetime, *, was: datetime, now: datetime) -> datetime:
+def shift_deadline_to_new_start(end: datetime, *, was: datetime, now: datetime) -> datetime:
     """Shift a deadline to another start; `was` and `now` are the class's deadlines from the old and new start.
 
     Time added by pauses is kept: whole days for a deadline in days, the exact time for one in hours.
     """
-    if end_of_day(last_day(end)) != end:
+    if end_of_day(to_deadline_day(end)) != end:
         return end - (was - now)
-    return end_of_day(last_day(end) - (last_day(was) - last_day(now)))
+    return end_of_day(to_deadline_day(end) - (to_deadline_day(was) - to_deadline_day(now)))
 
 
-def paused_on(end: datetime, *, at: datetime, until: date) -> datetime:
+def extend_legacy_deadline(end: datetime, *, at: datetime, until: date) -> datetime:
     """Extend a deadline by a pause's exact duration, for old entries that store no deadline of their own."""
     return end + (end_of_day(until) - at)
 
 
-def paused_back(end: datetime, *, at: datetime, until: date) -> datetime:
+def shorten_legacy_deadline(end: datetime, *, at: datetime, until: date) -> datetime:
     """Shorten a deadline by the unused part of a pause, for old entries that store no deadline of their own."""
     return end - (end_of_day(until) - at)
 
 
-def nearness(end: datetime | None, *, start: datetime, now: datetime) -> Nearness:
+def classify_deadline(end: datetime | None, *, start: datetime, now: datetime) -> DeadlineNearness:
     """Classify a deadline: overdue from its very second, soon in the last fifth of the time or the last hour."""
     if end is None:
-        return Nearness.NONE
+        return DeadlineNearness.NONE
     if now >= end:
-        return Nearness.LATE
+        return DeadlineNearness.LATE
     warning = max((end - start) / 5, timedelta(hours=1))
-    return Nearness.SOON if end - now <= warning else Nearness.FAR
+    return DeadlineNearness.SOON if end - now <= warning else DeadlineNearness.FAR
 
 
-def wanted(due: datetime | None, told: int, hours: Sequence[int], *, now: datetime) -> bool:
+def is_escalation_due(due: datetime | None, told: int, hours: Sequence[int], *, now: datetime) -> bool:
     """Return whether the next escalation step is due; `hours` gives the hours overdue for each step.
 
     >>> from datetime import UTC
     >>> noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
-    >>> wanted(noon, 0, (24, 72, 168), now=noon + timedelta(hours=24))
+    >>> is_escalation_due(noon, 0, (24, 72, 168), now=noon + timedelta(hours=24))
     True
-    >>> wanted(noon, 1, (24, 72, 168), now=noon + timedelta(hours=24))
+    >>> is_escalation_due(noon, 1, (24, 72, 168), now=noon + timedelta(hours=24))
     False
     """
     if due is None or told >= len(hours):

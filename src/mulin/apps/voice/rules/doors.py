@@ -8,7 +8,15 @@ from typing import Any, NamedTuple
 
 from mulin.core.typed import convert_chinese_numerals, normalize_input
 
-TEXTS = ("title", "description", "where", "text", "what", "reason", "ground")  # of an entry: everybody reads them
+PUBLIC_PAYLOAD_KEYS = (
+    "title",
+    "description",
+    "where",
+    "text",
+    "what",
+    "reason",
+    "ground",
+)  # of an entry: everybody reads them
 _HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
 _BEFORE_A_FLAT = re.compile(r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)")
 _WRITTEN = re.compile(
@@ -17,7 +25,7 @@ _WRITTEN = re.compile(
 )
 
 
-class Door(NamedTuple):
+class DoorNumber(NamedTuple):
     """A door as written in a text: building or village group, entrance if given, and number."""
 
     house: str
@@ -27,7 +35,7 @@ class Door(NamedTuple):
     def matches_path(self, path: str) -> bool:
         """Return whether this is the door at a place path, whose last parts are its building and its code.
 
-        >>> Door("3", "", "201").is_at("BG/GH/3/1-201/"), Door("3", "2", "201").is_at("BG/GH/3/1-201/")
+        >>> DoorNumber("3", "", "201").is_at("BG/GH/3/1-201/"), DoorNumber("3", "2", "201").is_at("BG/GH/3/1-201/")
         (True, False)
         """
         *_above, house, code = path.strip("/").split("/")
@@ -35,25 +43,30 @@ class Door(NamedTuple):
         return (self.house, self.number) == (house, number) and self.unit in {"", unit}
 
 
-def doors_in(text: str) -> Iterator[Door]:
+def find_door_numbers(text: str) -> Iterator[DoorNumber]:
     """Yield the door numbers that a text mentions.
 
-    >>> list(doors_in("3幢201的水管、5-2-302、2026-12-22 修好，两三天"))
+    >>> list(find_door_numbers("3幢201的水管、5-2-302、2026-12-22 修好，两三天"))
     [Door(house='3', unit='', number='201'), Door(house='5', unit='2', number='302')]
-    >>> [*doors_in("三幢二〇一漏水")] == [*doors_in("3幢201")]
+    >>> [*find_door_numbers("三幢二〇一漏水")] == [*find_door_numbers("3幢201")]
     True
     """
     for found in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", convert_chinese_numerals(normalize_input(text)))):
         unit = found["unit"] or found["entrance"] or ""
-        yield Door(found["house"], unit, found["door"] or found["number"])
+        yield DoorNumber(found["house"], unit, found["door"] or found["number"])
 
 
-def public_doors(payload: Mapping[str, Any]) -> list[Door]:
+def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
     """Return the door numbers mentioned in the public texts of an entry's payload."""
-    return [door for name in TEXTS if isinstance(text := payload.get(name), str) for door in doors_in(text)]
+    return [
+        door
+        for name in PUBLIC_PAYLOAD_KEYS
+        if isinstance(text := payload.get(name), str)
+        for door in find_door_numbers(text)
+    ]
 
 
-def told(doors: Iterable[Door], paths: Iterable[str]) -> str:
+def find_disclosed_door_path(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:
     """Return the first of the speakers' door paths that one of these door numbers matches, or ""."""
     known = list(paths)
     return next((path for door in doors for path in known if door.matches_path(path)), "")

@@ -14,13 +14,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 SINGLE, MULTI, STRING, MOMENT = "singlevaluelist", "multivaluelist", "string", "datetime"
-LONGEST = 200  # characters of one answer
+MAX_ANSWER_LENGTH = 200  # characters of one answer
 
 Text = str | Promise
 
 
 @dataclass(frozen=True)
-class Attribute:
+class ServiceAttribute:
     """An extra question of an Open311 service, with its allowed values if it has any."""
 
     code: str
@@ -32,23 +32,25 @@ class Attribute:
 
 
 @dataclass(frozen=True)
-class Service:
+class Open311Service:
     """A matter category as an Open311 service."""
 
     code: str
     group: Text
     description: Text
-    attributes: tuple[Attribute, ...] = ()
+    attributes: tuple[ServiceAttribute, ...] = ()
 
 
-OF_ITS_OWN = gettext_lazy("本街道自己加的")
+LOCAL_SERVICE_GROUP = gettext_lazy("本街道自己加的")
 _HOME, _AROUND, _CARE, _COMMON = (
     gettext_lazy("住的地方"),
     gettext_lazy("环境和出行"),
     gettext_lazy("照顾和办事"),
     gettext_lazy("大家共有的"),
 )
-_SINCE = Attribute("since", MOMENT, gettext_lazy("什么时候开始的"), hint=gettext_lazy("像 2026-11-24T08:00:00+08:00"))
+_SINCE = ServiceAttribute(
+    "since", MOMENT, gettext_lazy("什么时候开始的"), hint=gettext_lazy("像 2026-11-24T08:00:00+08:00")
+)
 _PARTS = {
     "light": gettext_lazy("楼道灯"),
     "lamp": gettext_lazy("路灯"),
@@ -65,52 +67,52 @@ _SUPPLY = {
     "drain": gettext_lazy("下水"),
 }
 
-SERVICES: dict[str, Service] = {
+SERVICES: dict[str, Open311Service] = {
     one.code: one
     for one in (
-        Service(
+        Open311Service(
             "shared",
             _HOME,
             gettext_lazy("楼道、路灯、电梯、门禁坏了或者不安全"),
-            (Attribute("parts", MULTI, gettext_lazy("哪些坏了"), values=_PARTS),),
+            (ServiceAttribute("parts", MULTI, gettext_lazy("哪些坏了"), values=_PARTS),),
         ),
-        Service(
+        Open311Service(
             "utilities",
             _HOME,
             gettext_lazy("停水停电、漏水、燃气味、下水堵了"),
-            (Attribute("supply", SINGLE, gettext_lazy("哪一样"), required=True, values=_SUPPLY), _SINCE),
+            (ServiceAttribute("supply", SINGLE, gettext_lazy("哪一样"), required=True, values=_SUPPLY), _SINCE),
         ),
-        Service("clean", _AROUND, gettext_lazy("垃圾、污水、气味、乱堆乱放")),
-        Service("parking", _AROUND, gettext_lazy("停车、堵路、公交、过街")),
-        Service(
+        Open311Service("clean", _AROUND, gettext_lazy("垃圾、污水、气味、乱堆乱放")),
+        Open311Service("parking", _AROUND, gettext_lazy("停车、堵路、公交、过街")),
+        Open311Service(
             "noise",
             _HOME,
             gettext_lazy("吵闹、漏到楼下、邻居之间的事"),
-            (Attribute("hours", STRING, gettext_lazy("什么时候吵"), hint=gettext_lazy("像 晚上十点以后")),),
+            (ServiceAttribute("hours", STRING, gettext_lazy("什么时候吵"), hint=gettext_lazy("像 晚上十点以后")),),
         ),
-        Service("care", _CARE, gettext_lazy("老人、残疾人、困难家庭要人帮忙")),
-        Service("health", _CARE, gettext_lazy("看病、配药、防疫、心里难受")),
-        Service("school", _CARE, gettext_lazy("上学、放学后、孩子的安全")),
-        Service("papers", _CARE, gettext_lazy("证件、证明、社保、办事难")),
-        Service("safety", _AROUND, gettext_lazy("治安、消防通道、飞线充电")),
-        Service("green", _AROUND, gettext_lazy("树、草地、河道")),
-        Service("property", _HOME, gettext_lazy("物业该做没有做的，物业费")),
-        Service("resettlement", _COMMON, gettext_lazy("拆迁、安置、失地")),
-        Service("culture", _COMMON, gettext_lazy("活动、场地、社团")),
-        Service("assets", _COMMON, gettext_lazy("集体资产、分红、租约")),
-        Service("other", _COMMON, gettext_lazy("不知道归哪一类，就选这个")),
+        Open311Service("care", _CARE, gettext_lazy("老人、残疾人、困难家庭要人帮忙")),
+        Open311Service("health", _CARE, gettext_lazy("看病、配药、防疫、心里难受")),
+        Open311Service("school", _CARE, gettext_lazy("上学、放学后、孩子的安全")),
+        Open311Service("papers", _CARE, gettext_lazy("证件、证明、社保、办事难")),
+        Open311Service("safety", _AROUND, gettext_lazy("治安、消防通道、飞线充电")),
+        Open311Service("green", _AROUND, gettext_lazy("树、草地、河道")),
+        Open311Service("property", _HOME, gettext_lazy("物业该做没有做的，物业费")),
+        Open311Service("resettlement", _COMMON, gettext_lazy("拆迁、安置、失地")),
+        Open311Service("culture", _COMMON, gettext_lazy("活动、场地、社团")),
+        Open311Service("assets", _COMMON, gettext_lazy("集体资产、分红、租约")),
+        Open311Service("other", _COMMON, gettext_lazy("不知道归哪一类，就选这个")),
     )
 }
 
 
-def _is_moment(text: str) -> bool:
+def _is_aware_datetime(text: str) -> bool:
     try:
         return datetime.fromisoformat(text).tzinfo is not None
     except ValueError:
         return False
 
 
-def _wrong(asked: Attribute, given: Sequence[str]) -> str:
+def _find_attribute_error(asked: ServiceAttribute, given: Sequence[str]) -> str:
     """Return the error message for the answers to one service attribute, or "" if they are valid."""
     if asked.required and not given:
         return _("attribute[%(code)s] 要填：%(ask)s") % {"code": asked.code, "ask": asked.ask}
@@ -121,14 +123,16 @@ def _wrong(asked: Attribute, given: Sequence[str]) -> str:
             "code": asked.code,
             "values": "、".join(asked.values),
         }
-    if any(len(one) > LONGEST for one in given):
+    if any(len(one) > MAX_ANSWER_LENGTH for one in given):
         return _("attribute[%(code)s] 太长了。") % {"code": asked.code}
-    if asked.datatype == MOMENT and not all(map(_is_moment, given)):
+    if asked.datatype == MOMENT and not all(map(_is_aware_datetime, given)):
         return _("attribute[%(code)s] 要像 2026-11-24T08:00:00+08:00 这样写。") % {"code": asked.code}
     return ""
 
 
-def answers(service: Service, given: Mapping[str, Sequence[str]]) -> tuple[dict[str, list[str]], list[str]]:
+def clean_service_attributes(
+    service: Open311Service, given: Mapping[str, Sequence[str]]
+) -> tuple[dict[str, list[str]], list[str]]:
     """Return the valid answers to a service's attributes, and the error messages for the others.
 
     Attributes that the service does not define are dropped, since they may hold anything.
@@ -137,7 +141,7 @@ def answers(service: Service, given: Mapping[str, Sequence[str]]) -> tuple[dict[
     wrong = []
     for asked in service.attributes:
         said = [text for text in map(str.strip, given.get(asked.code, ())) if text]
-        fault = _wrong(asked, said)
+        fault = _find_attribute_error(asked, said)
         if fault:
             wrong.append(fault)
         elif said:
@@ -145,7 +149,7 @@ def answers(service: Service, given: Mapping[str, Sequence[str]]) -> tuple[dict[
     return kept, wrong
 
 
-def told(service: Service, kept: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:
+def describe_service_attributes(service: Open311Service, kept: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:
     """Return a request's attribute answers as readable (question, answer) pairs."""
     lines = []
     for asked in service.attributes:

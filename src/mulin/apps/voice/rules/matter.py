@@ -1,6 +1,6 @@
 """A matter's state machine, as a fold over its register entries.
 
-`step` alone defines which entry may follow which. An action calls it before writing, and `mulin verify`
+`apply_matter_entry` alone defines which entry may follow which. An action calls it before writing, and `mulin verify`
 calls it again for every entry ever written: both must agree.
 """
 
@@ -13,21 +13,21 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import accepting, pausing, promising, rounds, speakers, tickets
-from mulin.apps.voice.rules.accepting import HANDING
-from mulin.apps.voice.rules.pausing import STILL
+from mulin.apps.voice.rules.accepting import HANDOVER_PHASES
+from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
     ANSWERING,
     FIRST_RULES,
     JUDGING,
     LIVE,
     MEETING_LEVEL,
-    Judgement,
-    Matter,
+    CommitmentState,
+    EvaluationAnswers,
+    MatterState,
     Outcome,
     Phase,
-    Promise,
-    as_day,
-    as_moment,
+    parse_entry_date,
+    parse_entry_datetime,
 )
 from mulin.core.records.days import end_of_day
 from mulin.core.records.writing import EntryData as Said
@@ -35,73 +35,75 @@ from mulin.core.refusals import Refusal, require
 
 __all__ = [
     "ANSWERING",
-    "HANDING",
+    "HANDOVER_PHASES",
     "JUDGING",
     "LIVE",
     "MEETING_LEVEL",
     "UNANSWERED",
-    "Judgement",
-    "Matter",
+    "CommitmentState",
+    "EvaluationAnswers",
+    "MatterState",
     "Outcome",
     "Phase",
-    "Promise",
-    "fold",
-    "step",
+    "apply_matter_entry",
+    "fold_matter_entries",
 ]
 
 UNANSWERED = frozenset({Phase.OPEN, Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED})
 
 
-FOR_A_UNIT = frozenset({"accepted", "handover_accepted", "promised", "milestone", "delivered", "explained"})
+UNIT_ANSWER_EVENT_TYPES = frozenset(
+    {"accepted", "handover_accepted", "promised", "milestone", "delivered", "explained"}
+)
 
 
-def _opened(_state: None, said: Said) -> Matter:
+def _apply_opened(_state: None, said: Said) -> MatterState:
     fact = said.payload
-    return Matter(
+    return MatterState(
         phase=Phase.OPEN,
         title=fact["title"],
         klass=fact["class"],
         holder=fact["holder"],
         level=fact["level"],
-        due=as_moment(fact["due"]),
-        clock_start=as_moment(fact["clock_start"]),
+        due=parse_entry_datetime(fact["due"]),
+        clock_start=parse_entry_datetime(fact["clock_start"]),
         voices=tuple(fact["voices"]),
         same=fact.get("same", {}),
         gone=frozenset(fact.get("gone", ())),
         following=frozenset(fact.get("follow", ())),
         category=fact["category"],
-        klass_from=as_day(fact["class_from"]) if "class_from" in fact else FIRST_RULES,
+        klass_from=parse_entry_date(fact["class_from"]) if "class_from" in fact else FIRST_RULES,
         pause_limit=fact.get("pause_days"),
-        limits={voice: as_moment(due) for voice, due in fact.get("limits", {}).items()},
+        limits={voice: parse_entry_datetime(due) for voice, due in fact.get("limits", {}).items()},
     )
 
 
-def _linked(state: Matter, said: Said) -> Matter:
+def _apply_voice_linked(state: MatterState, said: Said) -> MatterState:
     voice = said.payload["voice"]
     require(state.phase is not Phase.MERGED, _("这件事已经并入另一件，请到那一件去关联。"))
     require(
         state.phase is not Phase.CLOSED, _("这件事已经了结。还有问题的话，请另立一件，或请当时反映的人说“又坏了”。")
     )
     require(voice not in state.voices, _("这条诉求已经在这个事项里了。"))
-    start = min(state.clock_start, as_moment(said.payload["recorded_at"]))
+    start = min(state.clock_start, parse_entry_datetime(said.payload["recorded_at"]))
     due = state.due  # the oldest voice governs the clock
     if "due" in said.payload:
-        due = as_moment(said.payload["due"]) if said.payload["due"] else due
+        due = parse_entry_datetime(said.payload["due"]) if said.payload["due"] else due
         require(due is None or state.due is None or due <= state.due, _("归入一条诉求不能让时限变晚。"))
     # Entries without a `due` of their own move the deadline by the difference in start times.
     elif due is not None and state.phase in UNANSWERED:
         due -= state.clock_start - start
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
-    after = tickets.with_limit(after, voice, said.payload.get("limit", ""))
-    return speakers.joined(after, voice, said.payload)
+    after = tickets.set_hotline_deadline(after, voice, said.payload.get("limit", ""))
+    return speakers.mark_joined_voice(after, voice, said.payload)
 
 
-def _speakers_marked(state: Matter, said: Said) -> Matter:
+def _apply_speakers_marked(state: MatterState, said: Said) -> MatterState:
     require(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
-    return speakers.marked(state, said.payload)
+    return speakers.apply_speaker_marks(state, said.payload)
 
 
-def _unlinked(state: Matter, said: Said) -> Matter:
+def _apply_voice_unlinked(state: MatterState, said: Said) -> MatterState:
     voice = said.payload["voice"]
     require(voice in state.voices, _("这条诉求不在这个事项里。"))
     require(len(state.voices) > 1, _("一个事项至少要有一条诉求；要撤掉，请合并到另一个事项。"))
@@ -112,23 +114,23 @@ def _unlinked(state: Matter, said: Said) -> Matter:
     )
     start, due = state.clock_start, state.due  # the oldest of those who stay governs again
     if "clock_start" in said.payload:
-        start = as_moment(said.payload["clock_start"])
-        due = as_moment(said.payload["due"]) if "due" in said.payload else due
+        start = parse_entry_datetime(said.payload["clock_start"])
+        due = parse_entry_datetime(said.payload["due"]) if "due" in said.payload else due
         require(start >= state.clock_start and state.round == 1, _("移出一条诉求不能让时限变早。"))
     stay = tuple(other for other in state.voices if other != voice)
     return replace(state, voices=stay, clock_start=start, due=due)
 
 
-def _recategorised(state: Matter, said: Said) -> Matter:
+def _apply_recategorised(state: MatterState, said: Said) -> MatterState:
     require(said.payload["category"] != state.category, _("已经是这个类别了。"))
     return replace(state, category=said.payload["category"])
 
 
-def _edited(state: Matter, said: Said) -> Matter:
+def _apply_title_edited(state: MatterState, said: Said) -> MatterState:
     return replace(state, title=said.payload["title"])
 
 
-def _asked(state: Matter, said: Said) -> Matter:
+def _apply_unit_assigned(state: MatterState, said: Said) -> MatterState:
     require(
         state.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
         _("现在不能再派给别的单位：已经有单位签收，或者正在回访。"),
@@ -137,50 +139,50 @@ def _asked(state: Matter, said: Said) -> Matter:
     return replace(state, phase=Phase.ASKED, holder=fact["to"], level=max(state.level, fact["level"]), milestone="")
 
 
-def _accepted(state: Matter, said: Said) -> Matter:  # noqa: ARG001
+def _apply_accepted(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
     require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
 
-def _declined(state: Matter, said: Said) -> Matter:
+def _apply_declined(state: MatterState, said: Said) -> MatterState:
     require(
         state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。")
     )
     return replace(state, phase=Phase.RETURNED, holder=said.payload["back_to"])
 
 
-def _milestone(state: Matter, said: Said) -> Matter:
+def _apply_milestone_set(state: MatterState, said: Said) -> MatterState:
     require(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
     require(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
     fact = said.payload
-    owners, due, asked = state.owners | {state.holder}, as_day(fact["due"]), state.proposal
+    owners, due, asked = state.owners | {state.holder}, parse_entry_date(fact["due"]), state.proposal
     if "until" in fact:  # a later day than the unit may set by itself
-        due, asked = as_day(fact["until"]), due
+        due, asked = parse_entry_date(fact["until"]), due
     return replace(
         state, phase=Phase.PLANNED, milestone=fact["text"], due=end_of_day(due), owners=owners, proposal=asked
     )
 
 
-def _progress(state: Matter, said: Said) -> Matter:  # noqa: ARG001
+def _apply_progress_reported(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
     require(state.phase in ANSWERING | {Phase.MEETING}, _("这件事不在办理中，不能记进展。"))
     return state
 
 
-def _explained(state: Matter, said: Said) -> Matter:
+def _apply_explained(state: MatterState, said: Said) -> MatterState:
     require(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
     return replace(
         state,
         phase=Phase.EXPLAINED,
         due=None,
         proposal=None,
-        **STILL,
+        **NO_PAUSE,
         judged={},
         owners=state.owners | {state.holder},
-        window_ends=as_moment(said.payload["window_ends"]),
+        window_ends=parse_entry_datetime(said.payload["window_ends"]),
     )
 
 
-def _judged(state: Matter, said: Said) -> Matter:
+def _apply_evaluation(state: MatterState, said: Said) -> MatterState:
     fact = said.payload
     late = "filled_on" in fact  # on paper within the window, and typed in after it
     require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
@@ -191,11 +193,11 @@ def _judged(state: Matter, said: Said) -> Matter:
         state.get_speaker_key(fact["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。")
     )
     require(late or (state.window_ends and said.at < state.window_ends), _("这一轮评议已经结束。"))
-    judgement = Judgement(fact["heard"], fact["solved"], fact["satisfied"])
+    judgement = EvaluationAnswers(fact["heard"], fact["solved"], fact["satisfied"])
     return replace(state, judged={**state.judged, fact["voice"]: judgement})
 
 
-def _settled(state: Matter, said: Said) -> Matter:
+def _apply_matter_closed(state: MatterState, said: Said) -> MatterState:
     require(state.phase in JUDGING, _("没有在评议的事可以了结。"))
     return replace(
         state,
@@ -208,12 +210,12 @@ def _settled(state: Matter, said: Said) -> Matter:
     )
 
 
-def _recounted(state: Matter, said: Said) -> Matter:
+def _apply_outcome_recounted(state: MatterState, said: Said) -> MatterState:
     require(state.phase is Phase.CLOSED, _("没有了结的事不用重新算。"))
     return replace(state, outcome=Outcome(said.payload["outcome"]))
 
 
-def _reopened(state: Matter, said: Said) -> Matter:
+def _apply_reopened(state: MatterState, said: Said) -> MatterState:
     require(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
     fact = said.payload
     level = fact["level"]
@@ -224,7 +226,7 @@ def _reopened(state: Matter, said: Said) -> Matter:
         round=state.round + 1,
         level=level,
         holder=fact["holder"],
-        due=as_moment(fact["due"]),
+        due=parse_entry_datetime(fact["due"]),
         clock_start=said.at,
         promises=(),
         judged={},
@@ -232,18 +234,18 @@ def _reopened(state: Matter, said: Said) -> Matter:
         outcome=Outcome.NONE,
         closed_at=None,
         milestone="",
-        **STILL,
+        **NO_PAUSE,
         paused_days=0,
         limits={voice: end for voice, end in state.limits.items() if end > said.at},  # the others ended with the round
     )
 
 
-def _met(state: Matter, said: Said) -> Matter:
+def _apply_meeting_held(state: MatterState, said: Said) -> MatterState:
     require(state.phase is Phase.MEETING, _("这件事不在等会议。"))
-    return replace(state, phase=Phase.OPEN, due=as_moment(said.payload["due"]), clock_start=said.at)
+    return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(said.payload["due"]), clock_start=said.at)
 
 
-def _merged(state: Matter, said: Said) -> Matter:
+def _apply_merged(state: MatterState, said: Said) -> MatterState:
     require(state.phase in LIVE, _("已经办结的事项不能再合并。"))
     require(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
     due = state.unpaused_due or state.due
@@ -252,117 +254,120 @@ def _merged(state: Matter, said: Said) -> Matter:
     )
 
 
-def _unmerged(state: Matter, said: Said) -> Matter:
+def _apply_unmerged(state: MatterState, said: Said) -> MatterState:
     require(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
     fact = said.payload
     phase = Phase(fact.get("phase", Phase.OPEN))  # earlier entries began anew
-    due = as_moment(fact["due"]) if fact["due"] else None
-    return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **STILL)
+    due = parse_entry_datetime(fact["due"]) if fact["due"] else None
+    return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **NO_PAUSE)
 
 
-def _urged(state: Matter, said: Said) -> Matter:  # noqa: ARG001
+def _apply_holder_urged(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     require(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
     return state
 
 
-def _watched(state: Matter, said: Said) -> Matter:  # noqa: ARG001
+def _apply_supervision_started(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     return replace(state, watched=True)
 
 
-def _unwatched(state: Matter, said: Said) -> Matter:  # noqa: ARG001
+def _apply_supervision_ended(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
     require(state.watched, _("这件事现在没有在督办。"))
     return replace(state, watched=False)
 
 
-def _nothing(state: Matter, said: Said) -> Matter:  # noqa: ARG001
+def _keep_state_unchanged(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
     return state
 
 
-_STEPS: dict[str, Callable[[Any, Said], Matter]] = {
-    "opened": _opened,
-    "linked": _linked,
-    "unlinked": _unlinked,
-    "speakers_marked": _speakers_marked,
-    "edited": _edited,
-    "recategorised": _recategorised,
-    "split": _nothing,
-    "asked": _asked,
-    "accepted": _accepted,
-    accepting.TAKEN_BACK: accepting.taken_back,
-    "declined": _declined,
-    "promised": promising.promised,
-    "brought_forward": promising.brought_forward,
-    "date_proposed": promising.date_proposed,
-    "date_agreed": promising.date_agreed,
-    "date_refused": promising.date_refused,
-    "milestone": _milestone,
-    "paused": pausing.paused,
-    "resumed": pausing.resumed,
-    "late_told": pausing.late_told,
-    tickets.DUE_SET: tickets.due_set,
-    "handover_proposed": accepting.handover_proposed,
-    "handover_accepted": accepting.handover_accepted,
-    "handover_refused": accepting.handover_refused,
-    "progress": _progress,
-    "missed": promising.missed,
-    "released": promising.released,
-    "delivered": promising.delivered,
-    "explained": _explained,
-    "judged": _judged,
-    "settled": _settled,
-    "recounted": _recounted,
-    "reopened": _reopened,
-    "met": _met,
-    "merged": _merged,
-    "unmerged": _unmerged,
-    "urged": _urged,
-    "watched": _watched,
-    "unwatched": _unwatched,
-    "discussed": _nothing,
-    "replied": _nothing,
-    "call_wanted": _nothing,
-    "called": _nothing,
+_TRANSITIONS: dict[str, Callable[[Any, Said], MatterState]] = {
+    "opened": _apply_opened,
+    "linked": _apply_voice_linked,
+    "unlinked": _apply_voice_unlinked,
+    "speakers_marked": _apply_speakers_marked,
+    "edited": _apply_title_edited,
+    "recategorised": _apply_recategorised,
+    "split": _keep_state_unchanged,
+    "asked": _apply_unit_assigned,
+    "accepted": _apply_accepted,
+    accepting.ACCEPTANCE_UNDONE: accepting.apply_acceptance_undone,
+    "declined": _apply_declined,
+    "promised": promising.apply_commitment_made,
+    "brought_forward": promising.apply_date_brought_forward,
+    "date_proposed": promising.apply_extension_requested,
+    "date_agreed": promising.apply_extension_approved,
+    "date_refused": promising.apply_extension_refused,
+    "milestone": _apply_milestone_set,
+    "paused": pausing.apply_clock_paused,
+    "resumed": pausing.apply_clock_resumed,
+    "late_told": pausing.apply_overdue_escalated,
+    tickets.TICKET_DUE_SET: tickets.apply_ticket_due_set,
+    "handover_proposed": accepting.apply_handover_proposed,
+    "handover_accepted": accepting.apply_handover_accepted,
+    "handover_refused": accepting.apply_handover_refused,
+    "progress": _apply_progress_reported,
+    "missed": promising.apply_commitment_missed,
+    "released": promising.apply_commitment_released,
+    "delivered": promising.apply_commitment_delivered,
+    "explained": _apply_explained,
+    "judged": _apply_evaluation,
+    "settled": _apply_matter_closed,
+    "recounted": _apply_outcome_recounted,
+    "reopened": _apply_reopened,
+    "met": _apply_meeting_held,
+    "merged": _apply_merged,
+    "unmerged": _apply_unmerged,
+    "urged": _apply_holder_urged,
+    "watched": _apply_supervision_started,
+    "unwatched": _apply_supervision_ended,
+    "discussed": _keep_state_unchanged,
+    "replied": _keep_state_unchanged,
+    "call_wanted": _keep_state_unchanged,
+    "called": _keep_state_unchanged,
 }
 
 
-def _move_own_clock(state: Matter | None, said: Said) -> Matter:
+def _apply_within_hotline_limit(state: MatterState | None, said: Said) -> MatterState:
     """Apply an entry to the matter's own clock, then cap the deadline at the hotline's again."""
-    own = tickets.lift_limit(state)
-    after = _STEPS[said.verb](own, said)
+    own = tickets.restore_own_deadline(state)
+    after = _TRANSITIONS[said.verb](own, said)
     if own is not None and after.due != own.due and said.verb not in {"paused", "resumed"}:
         later = after.due is None or own.due is None or after.due > own.due
         after = replace(after, unpaused_due=None, told=0 if later else after.told)  # of another clock nobody has heard
-    return tickets.apply_limit(state, after) if after.limits or own is not state else after
+    return tickets.cap_with_hotline_deadline(state, after) if after.limits or own is not state else after
 
 
-def step(state: Matter | None, said: Said) -> Matter | None:
+def apply_matter_entry(state: MatterState | None, said: Said) -> MatterState | None:
     """Return a matter's state after one more entry, or raise a refusal if the entry is not allowed.
 
     Entries of the voice that opened the number (`heard`, `consented` …) do not move the matter.
     """
-    move = _STEPS.get(said.verb)
+    move = _TRANSITIONS.get(said.verb)
     if move is None:
         return state
     if (state is None) != (said.verb == "opened"):
         raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
-    after = move(state, said) if said.verb == "late_told" else _move_own_clock(state, said)
-    moved = state is not None and after.holder != state.holder and said.verb != accepting.TAKEN_BACK
-    if after.handover and (after.phase not in HANDING or moved):
+    after = move(state, said) if said.verb == "late_told" else _apply_within_hotline_limit(state, said)
+    moved = state is not None and after.holder != state.holder and said.verb != accepting.ACCEPTANCE_UNDONE
+    if after.handover and (after.phase not in HANDOVER_PHASES or moved):
         after = replace(after, handover="")
-    if said.verb in FOR_A_UNIT and said.actor.startswith("login:") and "resolution" not in said.payload:
+    if said.verb in UNIT_ANSWER_EVENT_TYPES and said.actor.startswith("login:") and "resolution" not in said.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
         after = replace(after, writers=after.writers | {said.actor})
-    turns, acceptance = rounds.track(state, after, said), accepting.track(state, after, said)
+    turns, acceptance = (
+        rounds.track_matter_rounds(state, after, said),
+        accepting.track_undoable_acceptance(state, after, said),
+    )
     if (turns, acceptance) == (after.rounds, after.acceptance):
         return after
     return replace(after, rounds=turns, acceptance=acceptance)
 
 
-def fold(entries: Iterable[Said]) -> Matter | None:
+def fold_matter_entries(entries: Iterable[Said]) -> MatterState | None:
     """Return the matter state that a thread's entries add up to, or None if no matter was opened."""
-    state: Matter | None = None
+    state: MatterState | None = None
     for said in entries:
-        state = step(state, said)
+        state = apply_matter_entry(state, said)
     return state

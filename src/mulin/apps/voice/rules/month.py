@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from mulin.apps.voice.rules.rates import months
+from mulin.apps.voice.rules.rates import list_months_back
 from mulin.core.records.days import start_of_day
 
 FIRST_YEAR, LAST_YEAR, MONTHS = 2000, 2999, 12
@@ -40,7 +40,7 @@ class Month:
     @property
     def before(self) -> int:
         """Return the number of the previous month."""
-        return months(self.number, 2)[1]
+        return list_months_back(self.number, 2)[1]
 
     @property
     def compared(self) -> tuple[Month, Month]:
@@ -71,10 +71,10 @@ class Month:
         return f"{self.first:%Y-%m}"
 
 
-def read(text: str) -> int:
+def parse_month(text: str) -> int:
     """Parse a month such as "2026-10" into its number, or return 0 if it is invalid.
 
-    >>> read("2026-10"), read("2026-13"), read("x")
+    >>> parse_month("2026-10"), parse_month("2026-13"), parse_month("x")
     (202610, 0, 0)
     """
     year, dash, month = text.partition("-")

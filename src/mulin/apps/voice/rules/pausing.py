@@ -10,14 +10,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.rules import clock
-from mulin.apps.voice.rules.state import ANSWERING, LIVE, Matter, as_day, as_moment
+from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
 from mulin.core.records.days import end_of_day
 from mulin.core.records.writing import EntryData as Said
 from mulin.core.refusals import Refusal, require
 
-STILL: dict[str, Any] = {"paused_until": None, "paused_at": None, "unpaused_due": None}  # no pause is running
+NO_PAUSE: dict[str, Any] = {"paused_until": None, "paused_at": None, "unpaused_due": None}  # no pause is running
 # The listed reasons for a pause: a local default, printed where it is used.
-PAUSES = {
+PAUSE_REASONS = {
     "season": gettext_lazy("等季节天气"),
     "approval": gettext_lazy("等上级批复"),
     "material": gettext_lazy("等材料到货"),
@@ -26,24 +26,24 @@ PAUSES = {
 }
 
 
-def paused(state: Matter, said: Said) -> Matter:
+def apply_clock_paused(state: MatterState, said: Said) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
     require(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
     require(state.paused_until is None, _("事项已经挂起。"))
-    until, due = as_day(said.payload["until"]), state.due
+    until, due = parse_entry_date(said.payload["until"]), state.due
     require(end_of_day(until) > said.at, _("挂起的截止日期已经过了。"))
-    days = clock.stood(said.at, until)
+    days = clock.count_pause_days(said.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
         left = state.pause_limit - state.paused_days
         require(left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
         text = _("这类事的时限一共只能停 %(most)s 天，还能停 %(left)s 天，最晚停到 %(day)s。")
         raise Refusal(text % {"most": state.pause_limit, "left": left, "day": until - timedelta(days=days - left)})
     if "due" in said.payload:
-        after = as_moment(said.payload["due"])
+        after = parse_entry_datetime(said.payload["due"])
         require(due and after >= due, _("暂停不能让时限变早。"))
     else:
-        after = clock.paused_on(due or said.at, at=said.at, until=until)
-    moved = _moved(state, said)
+        after = clock.extend_legacy_deadline(due or said.at, at=said.at, until=until)
+    moved = _shift_commitment_dates(state, said)
     return replace(
         moved,
         paused_until=until,
@@ -55,9 +55,9 @@ def paused(state: Matter, said: Said) -> Matter:
     )
 
 
-def _moved(state: Matter, said: Said) -> Matter:
+def _shift_commitment_dates(state: MatterState, said: Said) -> MatterState:
     """Give the commitments the dates set by a pause or resume entry; older entries leave the dates unchanged."""
-    days = {name: as_day(day) for name, day in said.payload.get("days", {}).items()}
+    days = {name: parse_entry_date(day) for name, day in said.payload.get("days", {}).items()}
     pausing = said.verb == "paused"
     promises = tuple(
         promise.with_due_date(days[promise.id], unpaused=promise.due if pausing else None)
@@ -68,24 +68,26 @@ def _moved(state: Matter, said: Said) -> Matter:
     return replace(state, promises=promises)
 
 
-def resumed(state: Matter, said: Said) -> Matter:
+def apply_clock_resumed(state: MatterState, said: Said) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
     require(state.paused_until, _("事项没有挂起。"))
     until, due, days = state.paused_until or said.at.date(), state.due, state.paused_days
     if due is not None and end_of_day(until) > said.at:
         if "due" not in said.payload:
-            due = clock.paused_back(due, at=said.at, until=until)
+            due = clock.shorten_legacy_deadline(due, at=said.at, until=until)
         elif said.payload["due"]:
-            due = as_moment(said.payload["due"])
+            due = parse_entry_datetime(said.payload["due"])
             require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限算得不对。"))
         if state.paused_at is not None:
-            days -= clock.stood(state.paused_at, until) - clock.gone(state.paused_at, said.at)
-    moved = _moved(state, said)
+            days -= clock.count_pause_days(state.paused_at, until) - clock.count_elapsed_pause_days(
+                state.paused_at, said.at
+            )
+    moved = _shift_commitment_dates(state, said)
     due = moved.nearest if "days" in said.payload else due
     return replace(moved, paused_until=None, paused_at=None, unpaused_due=None, paused_days=days, due=due)
 
 
-def late_told(state: Matter, said: Said) -> Matter:
+def apply_overdue_escalated(state: MatterState, said: Said) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
     require(state.phase in LIVE and state.due and state.due <= said.at, _("这件事没有晚。"))
     require(said.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))

@@ -32,17 +32,17 @@ LETTERS = {
     EXTENDED: _("延期办理告知书"),
     ANSWERED: _("信访处理意见书"),
 }
-FOLLOWS: dict[str, tuple[str, ...]] = {
+NEXT_STAGES: dict[str, tuple[str, ...]] = {
     RECEIVED: (ACCEPTED, DECLINED),
     ACCEPTED: (ANSWERED, EXTENDED),
     EXTENDED: (ANSWERED, EXTENDED),
 }
 UNREACHABLE = "unreachable"
-WAYS = {"hand": _("当面交给本人"), "post": _("邮寄，已签收"), UNREACHABLE: _("姓名、住址不清，无法送达")}
+SERVICE_METHODS = {"hand": _("当面交给本人"), "post": _("邮寄，已签收"), UNREACHABLE: _("姓名、住址不清，无法送达")}
 REVIEW_DAYS = 30
 
 
-class Limits(NamedTuple):
+class PetitionLimits(NamedTuple):
     """A petition's time limits in days: to notify acceptance, to answer after that, and to extend in total."""
 
     tell_days: int
@@ -50,7 +50,7 @@ class Limits(NamedTuple):
     extra_days: int
 
 
-STATUTORY = Limits(15, 60, 30)
+STATUTORY = PetitionLimits(15, 60, 30)
 PROVISIONS = (
     Provision(_("收到之日起 %(tell_days)s 天内，书面告知是否受理。"), laws.PETITIONS, (22, 23)),
     Provision(
@@ -67,17 +67,17 @@ PROVISIONS = (
 )
 
 
-def provisions() -> list[Provision]:
+def list_petition_provisions() -> list[Provision]:
     """Return the national petition rules as texts, filled in with the figures that the code uses."""
     figures = STATUTORY._asdict() | {"review": REVIEW_DAYS}
     return [replace(rule, text=str(rule.text) % figures) for rule in PROVISIONS]
 
 
 @dataclass(frozen=True)
-class State:
+class PetitionState:
     """A petition's state: its last decision `stage`, taken on `since`; `due_on` is None if nothing is due."""
 
-    limits: Limits
+    limits: PetitionLimits
     stage: str
     since: date
     due_on: date | None
@@ -89,24 +89,24 @@ class State:
     @property
     def next(self) -> tuple[str, ...]:
         """Return the entry types that may follow."""
-        return (SERVED,) if self.unserved else FOLLOWS.get(self.stage, ())
+        return (SERVED,) if self.unserved else NEXT_STAGES.get(self.stage, ())
 
 
-def _served(state: State, said: EntryData) -> State:
+def _apply_letter_served(state: PetitionState, said: EntryData) -> PetitionState:
     day = date.fromisoformat(said.payload["on"])
     require(state.since <= day <= to_local_date(said.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
-    require(said.payload["way"] in WAYS, _("请选是怎么送达的。"))
+    require(said.payload["way"] in SERVICE_METHODS, _("请选是怎么送达的。"))
     # The period for requesting a review runs only from an answer that actually reached the speaker.
     received = state.stage == ANSWERED and said.payload["way"] != UNREACHABLE
     return replace(
         state,
         unserved=False,
-        due_on=state.answer_by if state.stage in FOLLOWS else None,
+        due_on=state.answer_by if state.stage in NEXT_STAGES else None,
         review_by=day + timedelta(days=REVIEW_DAYS) if received else None,
     )
 
 
-def _extended(state: State, days: int) -> State:
+def _apply_extension(state: PetitionState, days: int) -> PetitionState:
     if state.answer_by is None or state.since > state.answer_by:
         raise Refusal(str(_("期限已经过了，不能再延期，请马上答复。")))
     most = state.limits.extra_days
@@ -117,27 +117,27 @@ def _extended(state: State, days: int) -> State:
     return replace(state, extended=state.extended + days, answer_by=state.answer_by + timedelta(days=days))
 
 
-def step(state: State, said: EntryData) -> State:
+def apply_petition_entry(state: PetitionState, said: EntryData) -> PetitionState:
     """Return a petition's state after one more entry; the voice's other entries leave it unchanged."""
     if said.verb not in {*LETTERS, SERVED}:
         return state
     require(not state.unserved or said.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
     require(said.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
     if said.verb == SERVED:
-        return _served(state, said)
+        return _apply_letter_served(state, said)
     after = replace(state, stage=said.verb, since=to_local_date(said.at), unserved=True)
     if said.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
-    return _extended(after, said.payload["days"]) if said.verb == EXTENDED else after
+    return _apply_extension(after, said.payload["days"]) if said.verb == EXTENDED else after
 
 
-def fold(lines: Sequence[EntryData]) -> State:
+def fold_petition_entries(lines: Sequence[EntryData]) -> PetitionState:
     """Return a petition's state from its entries, under the time limits stored in the first one."""
     first = next((line.payload for line in lines if line.verb == RECEIVED), None)
     if first is None:
         raise Refusal(str(_("这条诉求没有登记为信访事项。")))
-    limits, day = Limits(*first["limits"]), date.fromisoformat(first["on"])
-    state = State(limits, RECEIVED, day, day + timedelta(days=limits.tell_days))
+    limits, day = PetitionLimits(*first["limits"]), date.fromisoformat(first["on"])
+    state = PetitionState(limits, RECEIVED, day, day + timedelta(days=limits.tell_days))
     for line in lines:
-        state = step(state, line)
+        state = apply_petition_entry(state, line)
     return state

@@ -16,10 +16,10 @@ from enum import StrEnum
 
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate, Z
 
-__all__ = ["MIN_SAMPLE_SIZE", "Rate", "Which", "Z", "months"]
+__all__ = ["MIN_SAMPLE_SIZE", "Rate", "RateKind", "Z", "list_months_back"]
 
 
-class Which(StrEnum):
+class RateKind(StrEnum):
     """The kind of a rate: answered, solved or satisfied."""
 
     ANSWERED = "answered"
@@ -27,10 +27,10 @@ class Which(StrEnum):
     SATISFIED = "satisfied"
 
 
-def months(last: int, count: int) -> list[int]:
+def list_months_back(last: int, count: int) -> list[int]:
     """Return `count` month numbers such as 202611, from `last` backwards.
 
-    >>> months(202602, 4)
+    >>> list_months_back(202602, 4)
     [202602, 202601, 202512, 202511]
     """
     year, month = divmod(last, 100)

@@ -11,16 +11,16 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.refusals import Refusal
 
-PARTS: dict[str, str | Promise] = {
+UNIT_ROLES: dict[str, str | Promise] = {
     "head": gettext_lazy("负责人"),
     "duty": gettext_lazy("值班的人"),
     "handler": gettext_lazy("经办的人"),
 }
-AHEAD = timedelta(minutes=5)  # clocks differ
+CLOCK_SKEW = timedelta(minutes=5)  # clocks differ
 
 
 @dataclass(frozen=True)
-class Relayed:
+class RelayedAnswer:
     """The source of a relayed answer, a unit's account (`login:…`) or a role in it, and the time it was given."""
 
     by: str
@@ -28,6 +28,6 @@ class Relayed:
 
     def build_payload(self, now: datetime) -> dict[str, dict[str, str]]:
         """Return the entry payload for a relayed answer; refuse a time in the future."""
-        if self.at > now + AHEAD:
+        if self.at > now + CLOCK_SKEW:
             raise Refusal(_("单位说这话的时间不能在将来。"))
         return {"relayed": {"by": self.by, "at": self.at.isoformat()}}

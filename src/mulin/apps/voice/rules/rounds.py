@@ -10,21 +10,21 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from enum import StrEnum
 
-from mulin.apps.voice.rules.state import Matter, Result, Round
+from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState
 from mulin.core.records.writing import EntryData as Said
 
-ANSWERS = frozenset({"promised", "milestone", "delivered", "explained"})
-PLEASED = 4  # of five: 满意, 很满意
+ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained"})
+SATISFIED_THRESHOLD = 4  # of five: 满意, 很满意
 WINDOW_DAYS = 7  # local default; shown with the rule
 PAPER_DAYS = 14  # how long after the window a judgement that was written within it can be typed in
-SAY_AGAIN_DAYS = 90  # how long after the end somebody may say that it is broken again; local default
+RECURRENCE_DAYS = 90  # how long after the end somebody may say that it is broken again; local default
 
 
-def _begun(state: Matter) -> Round:
-    return Round(state.round, state.holder, state.clock_start, state.due)
+def _start_round(state: MatterState) -> RoundState:
+    return RoundState(state.round, state.holder, state.clock_start, state.due)
 
 
-def _ended(last: Round, before: Matter, said: Said, result: Result) -> Round:
+def _end_round(last: RoundState, before: MatterState, said: Said, result: RoundResult) -> RoundState:
     judged = before.counted.values()
     return replace(
         last,
@@ -33,35 +33,35 @@ def _ended(last: Round, before: Matter, said: Said, result: Result) -> Round:
         asked=len(before.speakers),
         judged=len(judged),
         yes=sum(judgement.solved for judgement in judged),
-        pleased=sum(judgement.satisfied >= PLEASED for judgement in judged),
+        pleased=sum(judgement.satisfied >= SATISFIED_THRESHOLD for judgement in judged),
     )
 
 
-def _reopened(last: Round, before: Matter, said: Said) -> Round:
+def _end_round_on_reopening(last: RoundState, before: MatterState, said: Said) -> RoundState:
     if last.ended_at and len(before.counted) <= last.judged:  # and not by a judgement on paper that came in afterwards
-        return replace(last, result=Result.AGAIN)
-    return replace(_ended(last, before, said, Result.NOT_SOLVED), ended_at=last.ended_at or said.at)
+        return replace(last, result=RoundResult.AGAIN)
+    return replace(_end_round(last, before, said, RoundResult.NOT_SOLVED), ended_at=last.ended_at or said.at)
 
 
-def track(before: Matter | None, after: Matter, said: Said) -> tuple[Round, ...]:
+def track_matter_rounds(before: MatterState | None, after: MatterState, said: Said) -> tuple[RoundState, ...]:
     """Return a matter's rounds after one more entry."""
     if before is None:
-        return (_begun(after),)
+        return (_start_round(after),)
     *done, last = before.rounds
     if said.verb == "reopened":
-        return (*done, _reopened(last, before, said), _begun(after))
+        return (*done, _end_round_on_reopening(last, before, said), _start_round(after))
     if said.verb == "settled":
-        last = _ended(last, before, said, Result(said.payload["outcome"]))
+        last = _end_round(last, before, said, RoundResult(said.payload["outcome"]))
     elif said.verb == "recounted":
-        last = replace(_ended(last, before, said, Result(said.payload["outcome"])), ended_at=last.ended_at)
+        last = replace(_end_round(last, before, said, RoundResult(said.payload["outcome"])), ended_at=last.ended_at)
     elif said.verb == "merged":
-        last = replace(last, ended_at=said.at, result=Result.MERGED)
+        last = replace(last, ended_at=said.at, result=RoundResult.MERGED)
     elif said.verb in {"met", "unmerged"}:
-        last = replace(_begun(after), started_at=last.started_at, answered_at=last.answered_at)
+        last = replace(_start_round(after), started_at=last.started_at, answered_at=last.answered_at)
     elif last.ended_at is None:
         last = replace(last, unit=after.holder)
         if last.answered_at is None:
-            answered = said.at if said.verb in ANSWERS else None
+            answered = said.at if said.verb in ANSWER_EVENT_TYPES else None
             due = before.due if answered else after.due
             last = replace(last, answered_at=answered, answer_due=due, started_at=after.clock_start)
     return (*done, last)
@@ -75,20 +75,20 @@ class Verdict(StrEnum):
     UNJUDGED = "unjudged"
 
 
-def verdict(speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool) -> Verdict | None:
+def compute_verdict(speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool) -> Verdict | None:
     """Return the speakers' joint verdict on a round, or None while it is undecided.
 
     Everybody who spoke has one say, however often she spoke (`rules/speakers.py`). A matter is judged when all of them
     have judged, or when the window ends; one judgement suffices. It is solved when more than half of those who judged
     say so; a tie is not solved. Silence is never "solved".
 
-    >>> verdict(["a"], {"a": True}, window_over=False)
+    >>> compute_verdict(["a"], {"a": True}, window_over=False)
     <Verdict.SOLVED: 'solved'>
-    >>> verdict(["a", "b"], {"a": True}, window_over=False) is None
+    >>> compute_verdict(["a", "b"], {"a": True}, window_over=False) is None
     True
-    >>> verdict(["a", "b"], {"a": True, "b": False}, window_over=False)
+    >>> compute_verdict(["a", "b"], {"a": True, "b": False}, window_over=False)
     <Verdict.NOT_SOLVED: 'not_solved'>
-    >>> verdict(["a"], {}, window_over=True)
+    >>> compute_verdict(["a"], {}, window_over=True)
     <Verdict.UNJUDGED: 'unjudged'>
     """
     counted = [judged[one] for one in speakers if one in judged]

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Protocol, TypeVar
 
 
-class Way(Protocol):
+class RouteLike(Protocol):
     """The attributes of a route that choosing between routes needs."""
 
     @property
@@ -20,10 +20,10 @@ class Way(Protocol):
         ...
 
 
-AnyWay = TypeVar("AnyWay", bound=Way)
+AnyRoute = TypeVar("AnyWay", bound=RouteLike)
 
 
-def choose(ways: Iterable[AnyWay], path: str, category: str) -> AnyWay | None:
+def choose_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
     """Return the most specific route for a category at a place, or None, in which case the office is responsible."""
     fitting = [way for way in ways if path.startswith(way.place_path) and way.category in {"", category}]
     return max(fitting, key=lambda way: (len(way.place_path), way.category != ""), default=None)

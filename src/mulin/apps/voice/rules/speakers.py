@@ -22,11 +22,11 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
-    from mulin.apps.voice.rules.state import Matter
+    from mulin.apps.voice.rules.state import MatterState
 
 
 @dataclass(frozen=True)
-class Known:
+class SpeakerIdentity:
     """The identifying details of a voice's speaker: person, unit, normalised name, phone digits; all optional."""
 
     voice: str
@@ -36,12 +36,12 @@ class Known:
     phones: tuple[str, ...] = ()
 
 
-def repeated(known: Iterable[Known]) -> dict[str, str]:
+def map_repeats_to_first_voice(known: Iterable[SpeakerIdentity]) -> dict[str, str]:
     """Map each later voice of a speaker to that speaker's first voice.
 
-    >>> repeated([Known("1", "wang"), Known("2", "li"), Known("3", "wang")])
+    >>> map_repeats_to_first_voice([SpeakerIdentity("1", "wang"), SpeakerIdentity("2", "li"), SpeakerIdentity("3", "wang")])
     {'3': '1'}
-    >>> repeated([Known("1", "", "", "wang", ("139",)), Known("2", "", "", "li", ("139",)), Known("3"), Known("4")])
+    >>> map_repeats_to_first_voice([SpeakerIdentity("1", "", "", "wang", ("139",)), SpeakerIdentity("2", "", "", "li", ("139",)), SpeakerIdentity("3"), SpeakerIdentity("4")])
     {}
     """
     rows = list(known)
@@ -61,7 +61,7 @@ def repeated(known: Iterable[Known]) -> dict[str, str]:
     return same
 
 
-def groups(voices: Iterable[str], same: Mapping[str, str]) -> Iterator[list[str]]:
+def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> Iterator[list[str]]:
     """Yield the voices of each speaker who has more than one."""
     found = defaultdict(list)
     for voice in voices if same else ():
@@ -69,28 +69,28 @@ def groups(voices: Iterable[str], same: Mapping[str, str]) -> Iterator[list[str]
     return (group for group in found.values() if len(group) > 1)
 
 
-class Mark(NamedTuple):
+class SpeakerMark(NamedTuple):
     """A voice's role in a matter: whether it evaluates, and the speaker's `first` voice if that is another."""
 
     first: str = ""
     judges: bool = True
 
 
-def marks(state: Matter) -> dict[str, Mark]:
+def compute_speaker_marks(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the marks of the voices that only follow a matter or repeat another voice's speaker."""
-    found = {voice: Mark(judges=False) for voice in state.voices if voice in state.following}
-    for group in groups(state.heard, state.same):
+    found = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
+    for group in group_voices_by_speaker(state.heard, state.same):
         first = next((voice for voice in group if voice in state.voices and voice not in state.gone), group[0])
-        found |= {voice: Mark(first) for voice in group if voice != first}
+        found |= {voice: SpeakerMark(first) for voice in group if voice != first}
     return found
 
 
-def joined(state: Matter, voice: str, fact: Mapping[str, Any]) -> Matter:
+def mark_joined_voice(state: MatterState, voice: str, fact: Mapping[str, Any]) -> MatterState:
     """Update the speaker marks for a newly linked voice, which may be a repeat, a follower or withdrawn."""
     marked_before = state.same or voice in state.gone or voice in state.following
     if not (marked_before or fact.keys() & {"same_as", "follows", "gone"}):
         return state
-    same = _without(state.same, voice)
+    same = _detach_from_speaker_group(state.same, voice)
     if "same_as" in fact:
         same[voice] = same.get(fact["same_as"], fact["same_as"])
     return replace(
@@ -101,14 +101,14 @@ def joined(state: Matter, voice: str, fact: Mapping[str, Any]) -> Matter:
     )
 
 
-def _without(same: Mapping[str, str], voice: str) -> dict[str, str]:
+def _detach_from_speaker_group(same: Mapping[str, str], voice: str) -> dict[str, str]:
     """Return the repeat map with one voice as its own speaker; the voices that pointed to it stay one speaker."""
     left = [other for other, first in same.items() if first == voice]
     rest = {other: first for other, first in same.items() if voice not in {other, first}}
     return rest | dict.fromkeys(left[1:], left[0] if left else "")
 
 
-def marked(state: Matter, fact: Mapping[str, Any]) -> Matter:
+def apply_speaker_marks(state: MatterState, fact: Mapping[str, Any]) -> MatterState:
     """Apply a payload that updates shared speakers, withdrawn voices, promoted followers and void evaluations."""
     undone = fact.get("unjudged", ())
     return replace(
@@ -120,13 +120,17 @@ def marked(state: Matter, fact: Mapping[str, Any]) -> Matter:
     )
 
 
-def news(state: Matter, known: Iterable[Known], gone: Collection[str], judge: Collection[str] = ()) -> dict[str, Any]:
+def build_speaker_marks_payload(
+    state: MatterState, known: Iterable[SpeakerIdentity], gone: Collection[str], judge: Collection[str] = ()
+) -> dict[str, Any]:
     """Return the payload that brings a matter's speaker marks up to date; empty if they already are."""
     following = state.following - {*judge}
-    same = repeated(one for one in known if one.voice not in following)
+    same = map_repeats_to_first_voice(one for one in known if one.voice not in following)
     heard = [voice for voice in state.heard if voice not in following]
     facts: dict[str, Any] = {}
-    if {frozenset(group) for group in groups(heard, same)} != {frozenset(one) for one in groups(heard, state.same)}:
+    if {frozenset(group) for group in group_voices_by_speaker(heard, same)} != {
+        frozenset(one) for one in group_voices_by_speaker(heard, state.same)
+    }:
         facts["same"] = same
     if new := sorted({*gone} - state.gone):
         facts["gone"] = new

@@ -13,7 +13,7 @@ FIRST_RULES = date(2000, 1, 1)  # entries that do not name the version of their 
 MEETING_LEVEL = 3
 
 
-class Result(StrEnum):
+class RoundResult(StrEnum):
     """The result with which a round ended."""
 
     RUNNING = ""
@@ -26,7 +26,7 @@ class Result(StrEnum):
 
 
 @dataclass(frozen=True)
-class Round:
+class RoundState:
     """The state of one round; `unit` is its last holder's uuid, `yes` and `pleased` count evaluations."""
 
     number: int
@@ -35,7 +35,7 @@ class Round:
     answer_due: datetime | None
     answered_at: datetime | None = None
     ended_at: datetime | None = None
-    result: Result = Result.RUNNING
+    result: RoundResult = RoundResult.RUNNING
     asked: int = 0
     judged: int = 0
     yes: int = 0
@@ -75,7 +75,7 @@ ANSWERING = frozenset({Phase.ASKED, Phase.ACCEPTED, Phase.PROMISED, Phase.PLANNE
 
 
 @dataclass(frozen=True)
-class Promise:
+class CommitmentState:
     """The state of one commitment: its owner, content and dates.
 
     `due` is the date in force, `first` the original date if it has changed, `wanted` a later date that the
@@ -91,7 +91,7 @@ class Promise:
     wanted: date | None = None
     unpaused: date | None = None
 
-    def with_due_date(self, day: date, *, unpaused: date | None = None) -> Promise:
+    def with_due_date(self, day: date, *, unpaused: date | None = None) -> CommitmentState:
         """Return a copy of the commitment with another due date, remembering the original one."""
         first = self.first or self.due
         wanted = self.wanted if self.wanted and self.wanted > day else None
@@ -99,7 +99,7 @@ class Promise:
 
 
 @dataclass(frozen=True)
-class Judgement:
+class EvaluationAnswers:
     """One speaker's answers about a result: heard, solved and satisfaction."""
 
     heard: bool
@@ -108,7 +108,7 @@ class Judgement:
 
 
 @dataclass(frozen=True)
-class Acceptance:
+class UndoableAcceptance:
     """A unit's acceptance that can still be undone, with the matter's earlier state; `relayed` if by a worker."""
 
     at: datetime
@@ -121,7 +121,7 @@ class Acceptance:
 
 
 @dataclass(frozen=True)
-class Matter:
+class MatterState:
     """The state of a matter, folded from all its entries."""
 
     phase: Phase
@@ -136,11 +136,11 @@ class Matter:
     same: Mapping[str, str] = field(default_factory=dict)  # voices of somebody who spoke before, with her first one
     gone: frozenset[str] = frozenset()  # voices that were taken back
     following: frozenset[str] = frozenset()  # voices whose speakers follow the matter and do not judge
-    promises: tuple[Promise, ...] = ()  # of this round
+    promises: tuple[CommitmentState, ...] = ()  # of this round
     released: frozenset[str] = frozenset()  # promises that ended with a revoked resolution
     writers: frozenset[str] = frozenset()  # logins that wrote a unit's answer, in any round
     owners: frozenset[str] = frozenset()  # every group that ever held or promised: none of them judges
-    judged: dict[str, Judgement] = field(
+    judged: dict[str, EvaluationAnswers] = field(
         default_factory=dict
     )  # by voice, in this round; by whoever left since then too
     proposal: date | None = None  # a later day for what has no name of its own: a milestone, or all promises once
@@ -159,9 +159,9 @@ class Matter:
     merged_into: str = ""
     stood: Phase | None = None  # where it stood when it was merged, and when its clock would have run out
     stood_due: datetime | None = None
-    rounds: tuple[Round, ...] = ()
+    rounds: tuple[RoundState, ...] = ()
     category: str = ""
-    acceptance: Acceptance | None = None
+    acceptance: UndoableAcceptance | None = None
     watched: bool = False  # the office watches over it (督办)
     limits: Mapping[str, datetime] = field(default_factory=dict)  # a hotline's deadlines, by voice
     unlimited: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
@@ -200,14 +200,14 @@ class Matter:
         return (*self.voices, *(voice for voice in self.judged if voice not in self.voices))
 
     @property
-    def counted(self) -> dict[str, Judgement]:
+    def counted(self) -> dict[str, EvaluationAnswers]:
         """Return each speaker's evaluation of this round; if two voices share a speaker, the last one counts."""
         here = {*self.speakers} if self.judged else set()
         said = ((self.get_speaker_key(voice), judgement) for voice, judgement in self.judged.items())
         return {speaker: judgement for speaker, judgement in said if speaker in here}
 
     @property
-    def open_promises(self) -> tuple[Promise, ...]:
+    def open_promises(self) -> tuple[CommitmentState, ...]:
         """Return the undelivered commitments."""
         return tuple(promise for promise in self.promises if not promise.delivered)
 
@@ -222,11 +222,11 @@ class Matter:
         return max((promise.wanted for promise in self.open_promises if promise.wanted), default=self.proposal)
 
 
-def as_day(text: str) -> date:
+def parse_entry_date(text: str) -> date:
     """Parse an ISO date from an entry's payload."""
     return date.fromisoformat(text)
 
 
-def as_moment(text: str) -> datetime:
+def parse_entry_datetime(text: str) -> datetime:
     """Parse an ISO datetime from an entry's payload."""
     return datetime.fromisoformat(text)

@@ -11,30 +11,30 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.state import Matter, as_moment
+from mulin.apps.voice.rules.state import MatterState, parse_entry_datetime
 from mulin.core.records.writing import EntryData as Said
 from mulin.core.refusals import require
 from mulin.core.typed import normalize_input
 
-DUE_SET, SAVED = "ticket_due_set", "ticket_reply_saved"  # entries: of the matter, and of the voice
+TICKET_DUE_SET, TICKET_REPLY_SAVED = "ticket_due_set", "ticket_reply_saved"  # entries: of the matter, and of the voice
 _TELEPHONE = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
-_ANYBODY = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|.")
+_GENERIC_NAME = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|.")
 
 
-def normalise_ticket(number: str) -> str:
+def normalise_ticket_number(number: str) -> str:
     """Return a ticket number as stored: characters of one width, without spaces."""
     return "".join(normalize_input(number).split())
 
 
-def leave_out_caller(text: str, name: str, phone: str) -> str:
+def redact_caller_details(text: str, name: str, phone: str) -> str:
     """Return a text without the caller's own name and phone number; other numbers stay.
 
-    >>> leave_out_caller("甄女士139 0000 1234说车主电话是13800000001", "甄女士", "13900001234")
+    >>> redact_caller_details("甄女士139 0000 1234说车主电话是13800000001", "甄女士", "13900001234")
     '******说车主电话是13800000001'
     """
     digits = re.sub(r"\D", "", phone)[-11:]
     text = re.sub("[ -]?".join(digits), "***", text) if len(digits) > 6 else text
-    return text if _ANYBODY.fullmatch(name) else text.replace(name, "***")
+    return text if _GENERIC_NAME.fullmatch(name) else text.replace(name, "***")
 
 
 def mask_caller(text: str, name: str) -> str:
@@ -43,29 +43,29 @@ def mask_caller(text: str, name: str) -> str:
     >>> mask_caller("甄女士（13900001234）反映楼上搭建", "甄女士")
     '***（***）反映楼上搭建'
     """
-    return _TELEPHONE.sub("***", leave_out_caller(text, name, ""))
+    return _TELEPHONE.sub("***", redact_caller_details(text, name, ""))
 
 
-def with_limit(state: Matter, voice: str, due: str) -> Matter:
+def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterState:
     """Return the state with one voice's hotline deadline set; an empty value removes it."""
     if not due and voice not in state.limits:
         return state
     others = {number: end for number, end in state.limits.items() if number != voice}
-    return replace(state, limits=others | ({voice: as_moment(due)} if due else {}))
+    return replace(state, limits=others | ({voice: parse_entry_datetime(due)} if due else {}))
 
 
-def due_set(state: Matter, said: Said) -> Matter:
+def apply_ticket_due_set(state: MatterState, said: Said) -> MatterState:
     """Set, change or remove the hotline deadline of one of a matter's voices."""
     require(said.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
-    return with_limit(state, said.payload["voice"], said.payload["due"])
+    return set_hotline_deadline(state, said.payload["voice"], said.payload["due"])
 
 
-def lift_limit(state: Matter | None) -> Matter | None:
+def restore_own_deadline(state: MatterState | None) -> MatterState | None:
     """Return the state with the matter's own deadline in place of the hotline's."""
     return replace(state, due=state.unlimited, unlimited=None) if state and state.unlimited else state
 
 
-def apply_limit(before: Matter | None, after: Matter) -> Matter:
+def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:
     """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice."""
     own, limit = after.due, after.limit
     if own is not None and limit is not None and limit < own:

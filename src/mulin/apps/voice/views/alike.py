@@ -14,9 +14,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speakers
-from mulin.apps.voice.actions.joining import link_own
-from mulin.apps.voice.queries.alike import READ, alike
-from mulin.apps.voice.views.remembering import remember
+from mulin.apps.voice.actions.joining import link_own_voice
+from mulin.apps.voice.queries.alike import MAX_TYPED_CHARACTERS, find_similar_items
+from mulin.apps.voice.views.remembering import remember_receipt
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
@@ -26,10 +26,10 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.submit import refusal_as_message
 
-PATIENCE = timedelta(minutes=15)  # to find the card and type its PIN
+SIGN_IN_TIMEOUT = timedelta(minutes=15)  # to find the card and type its PIN
 
 
-def _home(viewer: Viewer, chosen: str) -> Place | None:
+def _find_visitor_community(viewer: Viewer, chosen: str) -> Place | None:
     """Return the community chosen in the form, or else that of the signed-in resident."""
     if chosen.isdecimal() and len(chosen) < 10:
         return Place.objects.filter(pk=int(chosen)).first()
@@ -38,24 +38,24 @@ def _home(viewer: Viewer, chosen: str) -> Place | None:
 
 
 @declare_page_access(everybody=True, get=False, post=True)
-def typing(request: Request) -> HttpResponse:
+def show_similar_public_matters(request: Request) -> HttpResponse:
     """Render the fragment of public matters similar to what a resident is typing; the text is not stored."""
     viewer = request.viewer
     chosen = request.POST.get("community", "")
-    place = _home(viewer, chosen)
+    place = _find_visitor_community(viewer, chosen)
     found = []
     if place is not None:
-        words = request.POST.get("words", "")[:READ]
-        found = alike(words, viewer=viewer, path=place.path, now=timezone.now(), public=True, most=3)
+        words = request.POST.get("words", "")[:MAX_TYPED_CHARACTERS]
+        found = find_similar_items(words, viewer=viewer, path=place.path, now=timezone.now(), public=True, most=3)
     return render(request, "voice/alike_typing.html", {"alike": found, "public": True})
 
 
 @declare_page_access(everybody=True, get=False, post=True)
-def me_too(request: Request, number: str) -> HttpResponse:
+def join_similar_matter(request: Request, number: str) -> HttpResponse:
     """Link a resident's already recorded voice to the matter that they chose."""
     viewer = request.viewer
     try:
-        matter = link_own(
+        matter = link_own_voice(
             voice=number, matter=parse_register_number(request.POST.get("number", "")), by=viewer, now=timezone.now()
         )
     except Refusal as no:
@@ -71,29 +71,29 @@ def me_too(request: Request, number: str) -> HttpResponse:
     return redirect("voice:said", number=number)
 
 
-def _signer() -> TimestampSigner:
+def _get_return_link_signer() -> TimestampSigner:
     return TimestampSigner(salt="mulin.voice.follower")
 
 
-def by_card(number: str) -> str:
+def build_card_sign_in_url(number: str) -> str:
     """Return the card sign-in URL with a signed link back to this receipt, since signing in forgets open receipts."""
-    back = reverse("voice:recognise", args=[number]) + "?" + urlencode({"t": _signer().sign(number)})
+    back = reverse("voice:recognise", args=[number]) + "?" + urlencode({"t": _get_return_link_signer().sign(number)})
     return reverse("access:card") + "?" + urlencode({"next": back})
 
 
 @declare_page_access(everybody=True, post=True)
-def recognise(request: Request, number: str) -> HttpResponse:
+def claim_voice_with_card(request: Request, number: str) -> HttpResponse:
     """Reopen a receipt after card sign-in; a POST attributes its voice to the resident, who may then evaluate."""
     if request.method != "POST":
         try:
-            opened = _signer().unsign(request.GET.get("t", ""), max_age=PATIENCE)
+            opened = _get_return_link_signer().unsign(request.GET.get("t", ""), max_age=SIGN_IN_TIMEOUT)
         except BadSignature:
             opened = ""
         if opened != number:
             return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
-        remember(request, number)
+        remember_receipt(request, number)
         return redirect("voice:slip", number=number)
     with refusal_as_message(request):
-        speakers.recognise(number=number, by=request.viewer, now=timezone.now())
+        speakers.promote_follower_to_evaluator(number=number, by=request.viewer, now=timezone.now())
         messages.success(request, _("好的，办完了也请您评。"))
     return redirect("voice:slip", number=number)

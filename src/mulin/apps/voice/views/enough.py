@@ -11,12 +11,12 @@ from mulin.core.access import limits
 from mulin.core.pages import Request
 from mulin.core.records import idempotency
 
-A_DAY = 30
-FROM_ONE_ADDRESS = 300  # a telephone network, or the Wi-Fi of a hall, gives a whole neighbourhood one address
+DAILY_LIMIT = 30
+DAILY_LIMIT_PER_IP = 300  # a telephone network, or the Wi-Fi of a hall, gives a whole neighbourhood one address
 DAY = timedelta(days=1)
 
 
-def refuse_many(request: Request, form: forms.Form, *, now: datetime) -> bool:
+def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime) -> bool:
     """Count a submission and, if its sender is over the daily limit, add a form error and return True.
 
     The typed text stays in the form. The sender is the signed-in person or unit account. For anybody else only
@@ -29,9 +29,9 @@ def refuse_many(request: Request, form: forms.Form, *, now: datetime) -> bool:
     words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
     if not sender and (recording := form.cleaned_data.get("recording")):
         words += recording.sha256
-    enough = limits.consume_attempt(f"say:{sender or address} {words}", limit=A_DAY, window=DAY, now=now)
+    enough = limits.consume_attempt(f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now)
     if enough and (
-        sender or limits.consume_attempt(f"say-from:{address}", limit=FROM_ONE_ADDRESS, window=DAY, now=now)
+        sender or limits.consume_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
     ):
         return False
     if idempotency.is_form_token_used(

@@ -10,8 +10,8 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.models import Petition
-from mulin.apps.voice.queries.disclosures import disclosed_by
-from mulin.apps.voice.queries.petitions import letters
+from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.petitions import build_petition_letters
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -22,7 +22,7 @@ from mulin.core.records.writing import load_thread_entries
 from mulin.engines import typeset
 
 
-def find(viewer: Viewer, number: str, verb: str) -> Petition:
+def get_petition_or_404(viewer: Viewer, number: str, verb: str) -> Petition:
     """Return the petition with this number, or raise `Http404` unless the viewer has the permission."""
     rows = Petition.objects.select_related("voice__thread", "voice__words", "voice__speaker", "voice__place")
     row = get_object_or_404(rows, voice__thread__number=number)
@@ -30,31 +30,33 @@ def find(viewer: Viewer, number: str, verb: str) -> Petition:
     return row
 
 
-def file_of(row: Petition) -> dict[str, Any]:
+def build_petition_context(row: Petition) -> dict[str, Any]:
     """Return the template context that a petition's speaker page and staff page share."""
     lines = load_thread_entries(row.voice.thread)
     return {
         "row": row,
         "number": row.voice.thread.number,
-        "state": rules.fold(lines),
-        "letters": letters(lines),
-        "provisions": rules.provisions(),
+        "state": rules.fold_petition_entries(lines),
+        "letters": build_petition_letters(lines),
+        "provisions": rules.list_petition_provisions(),
         "today": timezone.localdate(),
     }
 
 
 @declare_page_access(everybody=True)
-def petition(request: Request, number: str) -> HttpResponse:
+def show_own_petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's deadlines, letters and right to review to its speaker."""
-    return render(request, "voice/petition.html", file_of(find(request.viewer, number, "read")))
+    return render(
+        request, "voice/petition.html", build_petition_context(get_petition_or_404(request.viewer, number, "read"))
+    )
 
 
 @declare_page_access(everybody=True)
-def letter(request: Request, number: str, order: int) -> HttpResponse:
+def download_petition_letter(request: Request, number: str, order: int) -> HttpResponse:
     """Return one of a petition's letters as a PDF, always in Chinese."""
-    voice = find(request.viewer, number, "read").voice
+    voice = get_petition_or_404(request.viewer, number, "read").voice
     with translation.override("zh-hans"):
-        issued = letters(load_thread_entries(voice.thread))
+        issued = build_petition_letters(load_thread_entries(voice.thread))
         address = voice.address or format_full_address(voice.speaker.place if voice.speaker else voice.place)
     if not 1 <= order <= len(issued):
         raise Http404
@@ -71,5 +73,5 @@ def letter(request: Request, number: str, order: int) -> HttpResponse:
         signature=[f"{one.sender}（盖章）"],
         large=needs_large_print(voice.speaker_id),
     )
-    discloses = disclosed_by([voice], gettext_noop("打印信访的告知书"), field="address")
+    discloses = build_speaker_disclosure([voice], gettext_noop("打印信访的告知书"), field="address")
     return render_pdf_response("letter", sheet, file=f"{number}-{order}", discloses=discloses)

@@ -6,7 +6,7 @@ from django.http import Http404, HttpResponse
 from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.disclosures import disclosed_by
+from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
 from mulin.core.exports import mark_as_download
@@ -15,7 +15,7 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.models import Attachment
 
 
-def _may_see(viewer: Viewer, voice: Voice) -> bool:
+def _may_see_voice_photo(viewer: Viewer, voice: Voice) -> bool:
     if gate.has_permission(viewer, "read", voice):
         return True
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("holder").first()
@@ -23,17 +23,22 @@ def _may_see(viewer: Viewer, voice: Voice) -> bool:
 
 
 @declare_page_access(everybody=True)
-def photo(request: Request, uuid: str) -> HttpResponse:
+def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
     """Serve a photo or document sent with a voice; anybody without access gets a 404."""
     viewer = request.viewer
     row = Attachment.objects.filter(uuid=uuid, role__in=RESIDENT_PHOTO_ROLES).first()
     rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = rows.filter(thread=row.thread_id).first() if row else None
-    if row is None or voice is None or not _may_see(viewer, voice) or (data := storage.read_file(row.path)) is None:
+    if (
+        row is None
+        or voice is None
+        or not _may_see_voice_photo(viewer, voice)
+        or (data := storage.read_file(row.path)) is None
+    ):
         raise Http404
     response = HttpResponse(data, content_type=row.content_type)
     if row.content_type != "image/jpeg":
-        discloses = disclosed_by([voice], gettext_noop("下载交来的文件"), field="words")
+        discloses = build_speaker_disclosure([voice], gettext_noop("下载交来的文件"), field="words")
         mark_as_download(response, f"{row.uuid}.pdf", discloses=discloses)
     response["Cache-Control"] = "private, no-store"
     return response

@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.queries import categories, rates
-from mulin.apps.voice.queries.paging import Deep
-from mulin.apps.voice.queries.rates import BY, PARTS, Narrow, Three
+from mulin.apps.voice.queries.paging import DeepPaginator
+from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import Which, months
+from mulin.apps.voice.rules.rates import RateKind, list_months_back
 from mulin.core.groups.models import Group
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
@@ -28,65 +28,69 @@ from mulin.core.records.days import to_local_date
 ROWS = 20
 SPANS = {1: gettext_lazy("这个月"), 3: gettext_lazy("最近三个月"), 12: gettext_lazy("最近一年")}
 GROUPS = dict(
-    zip(BY, (gettext_lazy("按社区"), gettext_lazy("按单位"), gettext_lazy("按类别"), gettext_lazy("按月")), strict=True)
+    zip(
+        GROUPINGS,
+        (gettext_lazy("按社区"), gettext_lazy("按单位"), gettext_lazy("按类别"), gettext_lazy("按月")),
+        strict=True,
+    )
 )
-Chosen = dict[str, str | int]
+LinkParams = dict[str, str | int]
 
 
-class Line(NamedTuple):
+class RateTableRow(NamedTuple):
     """A row of the rates table: its name, its three rates, and the query string that filters to it."""
 
     name: str
-    three: Three
+    three: RateSet
     link: str
 
 
-def month_name(month: int) -> str:
+def format_month_name(month: int) -> str:
     """Format a month number such as 202611 as a localised name, such as 2026年11月."""
     return dateformat.format(date(month // 100, month % 100, 1), _("Y年n月"))
 
 
-def this_month(now: datetime) -> int:
+def get_current_month(now: datetime) -> int:
     """Return the local month as a number such as 202611."""
     return int(f"{to_local_date(now):%Y%m}")
 
 
-def span_of(now: datetime, span: int = 3) -> Narrow:
+def build_recent_months_scope(now: datetime, span: int = 3) -> RateScope:
     """Return a rate scope of the last `span` months, including the current one, for all places."""
-    return Narrow(tuple(months(this_month(now), span)))
+    return RateScope(tuple(list_months_back(get_current_month(now), span)))
 
 
-def asked_month(text: str) -> int:
+def parse_month_parameter(text: str) -> int:
     """Parse a month parameter such as 202611, or return 0 if it is invalid."""
     known = text.isascii() and text.isdecimal() and len(text) == 6
     return int(text) if known and text[:4] >= "2000" and 1 <= int(text[4:]) <= 12 else 0
 
 
-def _uuid(text: str) -> str:
+def _clean_uuid_parameter(text: str) -> str:
     try:
         return str(uuid.UUID(text))
     except ValueError:
         return ""
 
 
-def narrow_of(request: Request, now: datetime) -> tuple[Narrow, Chosen]:
+def parse_rate_scope(request: Request, now: datetime) -> tuple[RateScope, LinkParams]:
     """Return the rate scope that a request's query asks for, and the same as link parameters."""
     get = request.GET
     span = int(get["span"]) if get.get("span") in {str(span) for span in SPANS} else 3
-    month = asked_month(get.get("month", ""))
+    month = parse_month_parameter(get.get("month", ""))
     wanted = {
         "place": clean_public_place_path(get.get("place", "")),
-        "unit": _uuid(get.get("unit", "")),
+        "unit": _clean_uuid_parameter(get.get("unit", "")),
         "category": get.get("category", "")[:40].replace("\x00", ""),
     }
     told = bool(month and get.get("report"))  # as the report of that month says it
     until = Month(month).end if told and Month(month).end <= now else None
-    narrow = Narrow((month,) if month else span_of(now, span).months, until=until, **wanted)
-    kept: Chosen = {name: value for name, value in wanted.items() if value} | ({"report": 1} if told else {})
+    narrow = RateScope((month,) if month else build_recent_months_scope(now, span).months, until=until, **wanted)
+    kept: LinkParams = {name: value for name, value in wanted.items() if value} | ({"report": 1} if told else {})
     return narrow, kept | ({"month": month} if month else {"span": span})
 
 
-def _of_what(narrow: Narrow) -> list[str]:
+def _describe_rate_scope(narrow: RateScope) -> list[str]:
     """Return the names of the place, unit and category to which the rates are restricted."""
     found: list[str] = []
     if narrow.place:
@@ -94,29 +98,31 @@ def _of_what(narrow: Narrow) -> list[str]:
     if narrow.unit:
         found += [unit.title for unit in Group.objects.filter(uuid=narrow.unit)]
     if narrow.category:
-        found.append(categories.name(narrow.category))
+        found.append(categories.get_category_name(narrow.category))
     return found
 
 
-def _lines(by: str, found: dict[Any, Three], chosen: Chosen) -> list[Line]:
+def _build_rate_table_rows(by: str, found: dict[Any, RateSet], chosen: LinkParams) -> list[RateTableRow]:
     """Return a named row per group with figures: places in order, months latest first, others largest first."""
-    names: dict[Any, tuple[str, Chosen]]
+    names: dict[Any, tuple[str, LinkParams]]
     if by == "community":
         names = {place.path: (place.title, {"place": place.path}) for place in list_communities()}
     elif by == "unit":
         units = Group.objects.filter(pk__in=found)
         names = {unit.pk: (unit.title, {"unit": str(unit.uuid)}) for unit in units}
     elif by == "category":
-        names = {code: (categories.name(code), {"category": code}) for code in found}
+        names = {code: (categories.get_category_name(code), {"category": code}) for code in found}
     else:
-        names = {month: (month_name(month), {"month": month}) for month in sorted(found, reverse=True)}
+        names = {month: (format_month_name(month), {"month": month}) for month in sorted(found, reverse=True)}
     order = [key for key in names if key in found]
     if by in {"unit", "category"}:
         order.sort(key=lambda key: (-found[key].answered.n, names[key][0]))
-    return [Line(names[key][0], found[key], urlencode(_with(chosen, names[key][1]))) for key in order]
+    return [
+        RateTableRow(names[key][0], found[key], urlencode(_merge_link_params(chosen, names[key][1]))) for key in order
+    ]
 
 
-def _with(chosen: Chosen, more: Chosen) -> Chosen:
+def _merge_link_params(chosen: LinkParams, more: LinkParams) -> LinkParams:
     both = chosen | more
     if "month" in both:
         both.pop("span", None)
@@ -124,20 +130,20 @@ def _with(chosen: Chosen, more: Chosen) -> Chosen:
 
 
 @declare_page_access(everybody=True)
-def overview(request: Request) -> HttpResponse:
+def show_public_rates(request: Request) -> HttpResponse:
     """Show the answered, solved and satisfied rates, with a table by community, unit, category or month."""
     now = timezone.now()
-    narrow, chosen = narrow_of(request, now)
+    narrow, chosen = parse_rate_scope(request, now)
     by = request.GET.get("by", "")
-    by = by if by in BY else "community"
-    least = rates.least_on(to_local_date(now))
-    lines = _lines(by, rates.table(by, narrow, now=now, least=least), chosen)
+    by = by if by in GROUPINGS else "community"
+    least = rates.get_minimum_sample_on(to_local_date(now))
+    lines = _build_rate_table_rows(by, rates.compute_rates_by_group(by, narrow, now=now, least=least), chosen)
     context = {
-        "three": rates.three(narrow, now=now, least=least).named(),
+        "three": rates.compute_rates(narrow, now=now, least=least).named(),
         "link": urlencode(chosen),
         "page": Paginator(lines, ROWS).get_page(request.GET.get("page")),
-        "of_what": _of_what(narrow),
-        "month": month_name(narrow.months[0]) if "month" in chosen else "",
+        "of_what": _describe_rate_scope(narrow),
+        "month": format_month_name(narrow.months[0]) if "month" in chosen else "",
         "span": chosen.get("span"),
         "spans": SPANS,
         "by": by,
@@ -148,20 +154,22 @@ def overview(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def rows(request: Request) -> HttpResponse:
+def show_rate_rounds(request: Request) -> HttpResponse:
     """List the rounds counted in one figure of the rates page."""
     now = timezone.now()
-    narrow, chosen = narrow_of(request, now)
-    which = Which(request.GET["rate"]) if request.GET.get("rate") in {*Which} else Which.ANSWERED
+    narrow, chosen = parse_rate_scope(request, now)
+    which = RateKind(request.GET["rate"]) if request.GET.get("rate") in {*RateKind} else RateKind.ANSWERED
     part = request.GET.get("part", "")
     part = part if part in PARTS else "all"
     context = {
-        "page": Deep(rates.rows(which, part, narrow, now=now), ROWS).get_page(request.GET.get("page")),
+        "page": DeepPaginator(rates.list_rounds_behind_rate(which, part, narrow, now=now), ROWS).get_page(
+            request.GET.get("page")
+        ),
         "which": str(which),
         "part": part,
         "parts": PARTS,
-        "of_what": _of_what(narrow),
-        "months": [month_name(month) for month in (narrow.months[-1], narrow.months[0])],
+        "of_what": _describe_rate_scope(narrow),
+        "months": [format_month_name(month) for month in (narrow.months[-1], narrow.months[0])],
         "link": urlencode(chosen),
         "now": now,
     }

@@ -18,12 +18,12 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import sound
 from mulin.core.records.models import Attachment
 
-ONE_HEARING = timedelta(minutes=2)  # a player asks for one recording in several ranges
+PLAYBACK_LOG_WINDOW = timedelta(minutes=2)  # a player asks for one recording in several ranges
 
 
-def _log_hearing(viewer: Viewer, voice: Voice, now: datetime) -> None:
+def _log_playback(viewer: Viewer, voice: Voice, now: datetime) -> None:
     subject, purpose = voice.speaker.uuid if voice.speaker else voice.uuid, gettext_noop("听录音")
-    earlier = Look.objects.filter(subject=subject, viewer=viewer.ref, purpose=purpose, at__gt=now - ONE_HEARING)
+    earlier = Look.objects.filter(subject=subject, viewer=viewer.ref, purpose=purpose, at__gt=now - PLAYBACK_LOG_WINDOW)
     if viewer.ref and not earlier.exists():  # whoever is not signed in holds her slip
         write_access_log_rows(subjects=[subject], field="words", purpose=purpose, by=viewer, now=now)
 
@@ -40,5 +40,5 @@ def play_recording(request: Request, uuid: str) -> HttpResponse:
     if data is None:
         raise Http404
     if request.method == "GET":
-        _log_hearing(request.viewer, voice, timezone.now())
+        _log_playback(request.viewer, voice, timezone.now())
     return sound.serve_recording(request, data, row.content_type)

@@ -11,7 +11,7 @@ KEYS = "slip-keys"  # session key: form tokens by number, from which a fresh sec
 OPENED = "slips-opened"  # session key: when each secret was made or typed
 
 
-def remember(request: Request, number: str, *, key: str = "") -> None:
+def remember_receipt(request: Request, number: str, *, key: str = "") -> None:
     """Let this session act as a receipt's holder; with the form token, the next page can show its secret."""
     request.session[SLIPS] = sorted({*request.session.get(SLIPS, ()), number})
     request.session[OPENED] = {**request.session.get(OPENED, {}), number: timezone.now().isoformat()}

@@ -9,21 +9,21 @@ from django.utils import timezone
 from django.utils.safestring import SafeString
 
 from mulin.apps.voice import paper
-from mulin.apps.voice.matter_body import body
+from mulin.apps.voice.matter_body import get_cached_matter_body
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import (
+    PAGE_RELATIONS,
     ROWS,
     STATES,
-    WHOLE,
-    Filters,
-    by_number,
-    last_moment,
-    matter_page,
-    matters,
-    rows_of,
+    MatterFilters,
+    build_matter_page,
+    find_matter_by_number,
+    list_visible_matters,
+    load_matter_rows,
+    to_last_second,
 )
-from mulin.apps.voice.queries.paging import Deep
+from mulin.apps.voice.queries.paging import DeepPaginator
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.exports import NOBODY, render_printout
@@ -37,39 +37,39 @@ from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.submit import get_form_status_code
 
 
-def filters_of(request: Request) -> Filters:
+def parse_matter_filters(request: Request) -> MatterFilters:
     """Return the matter list filters from a request's query string."""
     get = request.GET
-    return Filters(
+    return MatterFilters(
         state=get.get("state", ""),
         place_path=clean_public_place_path(get.get("place", "")),
-        category=get.get("category", "") if get.get("category", "") in categories.names() else "",
+        category=get.get("category", "") if get.get("category", "") in categories.get_current_category_names() else "",
         words=get.get("q", "")[:60],
     )
 
 
 @declare_page_access(everybody=True)
-def matter_list(request: Request) -> HttpResponse:
+def show_public_matter_list(request: Request) -> HttpResponse:
     """Show the public list of matters (大家的事), cached because it is the same for everybody."""
 
     def draw() -> SafeString:
         now = timezone.now()
-        filters = filters_of(request)
-        rows = Deep(matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
+        filters = parse_matter_filters(request)
+        rows = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
         narrowed = (
             filters.words,
             STATES.get(filters.state),
             next((one.title for one in list_cached_communities() if one.path == filters.place_path), ""),
-            categories.names().get(filters.category) if filters.category else "",
+            categories.get_current_category_names().get(filters.category) if filters.category else "",
         )
         context = {
             "narrowed": [one for one in narrowed if one],
             "request": request,
             "page": rows,
-            "rows": rows_of(rows, now=now),
+            "rows": load_matter_rows(rows, now=now),
             "filters": filters,
             "states": STATES,
-            "categories": categories.names(),
+            "categories": categories.get_current_category_names(),
             "communities": list_communities(),
             "now": now,
         }
@@ -80,15 +80,15 @@ def matter_list(request: Request) -> HttpResponse:
     )
 
 
-def _whole(matter: Matter) -> SafeString:
+def _render_cached_matter_page(matter: Matter) -> SafeString:
     """Render a matter's public page content, cached because it is the same for everybody."""
     number = matter.thread.number
 
     def draw() -> SafeString:
         context = {
             "matter": matter,
-            "window_ends": last_moment(matter.window_ends),
-            "body": body(matter),
+            "window_ends": to_last_second(matter.window_ends),
+            "body": get_cached_matter_body(matter),
             "course": list_related_meetings([number], ANONYMOUS),
         }
         return render_to_string("voice/thread_whole.html", context)
@@ -97,17 +97,17 @@ def _whole(matter: Matter) -> SafeString:
 
 
 @declare_page_access(everybody=True, post=True)
-def thread(request: Request, number: str) -> HttpResponse:
+def show_public_thread(request: Request, number: str) -> HttpResponse:
     """Show a thread's public page: a matter in full, or only the status of a voice."""
     now = timezone.now()
-    found = by_number(number)
+    found = find_matter_by_number(number)
     if found is not None:
         if found.phase == Phase.MERGED:
             return redirect("voice:thread", number=found.merged_into)
         follow = handle_follow_form(request, found.thread, going_on=found.phase != Phase.CLOSED)
         if follow.done:
             return redirect("voice:thread", number=number)
-        context = {"matter": found, "whole": _whole(found), "offer": follow, "live": LIVE}
+        context = {"matter": found, "whole": _render_cached_matter_page(found), "offer": follow, "live": LIVE}
         return render(request, "voice/thread.html", context, status=get_form_status_code(request))
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or request.method == "POST":
@@ -116,22 +116,25 @@ def thread(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def large(request: Request, number: str) -> HttpResponse:
+def show_large_print_matter(request: Request, number: str) -> HttpResponse:
     """Show a matter in large print, to be read aloud at the counter or taken home."""
     viewer = request.viewer
-    rows = Matter.objects.select_related(*WHOLE)
+    rows = Matter.objects.select_related(*PAGE_RELATIONS)
     matter = gate.get_visible_or_404(rows, viewer, "print", thread__number=number)
     now = timezone.now()
     return render_printout(
-        request, "voice/thread_large.html", {"matter_page": matter_page(matter, now=now), "now": now}, discloses=NOBODY
+        request,
+        "voice/thread_large.html",
+        {"matter_page": build_matter_page(matter, now=now), "now": now},
+        discloses=NOBODY,
     )
 
 
 @declare_page_access(everybody=True)
-def large_pdf(request: Request, number: str) -> HttpResponse:
+def download_large_print_matter(request: Request, number: str) -> HttpResponse:
     """Return a matter in large print as a PDF."""
     viewer = request.viewer
-    rows = Matter.objects.select_related(*WHOLE)
+    rows = Matter.objects.select_related(*PAGE_RELATIONS)
     matter = gate.get_visible_or_404(rows, viewer, "print", thread__number=number)
     now = timezone.now()
-    return paper.large_pdf(matter_page(matter, now=now), today=to_local_date(now))
+    return paper.render_large_print_matter(build_matter_page(matter, now=now), today=to_local_date(now))

@@ -8,35 +8,35 @@ from mulin.core.notifications.models import Channel, Wish
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_community_of_path, get_community_path, list_communities
 
-SHORTEST = 3  # characters of a name that is looked for inside a sentence
+MIN_NAME_LENGTH = 3  # characters of a name that is looked for inside a sentence
 
 
-def find_bare_community(text: str) -> Place | None:
+def find_exact_community(text: str) -> Place | None:
     """Return the community whose name is the whole text, with or without 社区 or 村."""
     said = "".join(filter(str.isalnum, text))
     found = [one for one in list_communities() if said and one.name in {said, f"{said}社区", f"{said}村"}]
     return found[0] if len(found) == 1 else None
 
 
-def find_named_community(text: str) -> Place | None:
+def find_mentioned_community(text: str) -> Place | None:
     """Return the one community that the text names, itself or by one of its compounds or hamlets."""
     inner = Place.objects.filter(parent__in=list_communities()).exclude(kind__in=(Kind.BUILDING, Kind.DOOR))
     for places in (list_communities(), inner):
         named = [(name, path) for name, path in places.values_list("name", "path") if name in text]
-        paths = {get_community_path(path) for name, path in named if len(name) >= SHORTEST}
+        paths = {get_community_path(path) for name, path in named if len(name) >= MIN_NAME_LENGTH}
         if paths:
             return find_community_of_path(paths.pop()) if len(paths) == 1 else None
     return None
 
 
-def find_known_community(sender: links.Sender, openid: str) -> Place | None:
+def find_sender_community(sender: links.Sender, openid: str) -> Place | None:
     """Return the community of a sender's last message, else of their receipts, else of their notifications."""
     earlier = WeChatMessage.objects.filter(sender_mac__in=sender).exclude(community_path="").order_by("-pk")
     told = Wish.objects.filter(way=Channel.WECHAT, address=openid, person__left_on=None).order_by("-set_at", "-pk")
     known = {one.path: one for one in list_communities()}
     for paths in (
         earlier.values_list("community_path", flat=True)[:1],
-        links.list_receipts(sender).values_list("place_path", flat=True),
+        links.list_linked_receipts(sender).values_list("place_path", flat=True),
         told.values_list("person__place_path", flat=True),
     ):
         for path in map(get_community_path, paths):

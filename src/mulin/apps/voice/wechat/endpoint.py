@@ -15,8 +15,8 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.rules.words import tidy
-from mulin.apps.voice.wechat.receiving import Incoming, Outcome, receive_message
+from mulin.apps.voice.rules.words import strip_unstorable_characters
+from mulin.apps.voice.wechat.receiving import IncomingMessage, MessageOutcome, receive_wechat_message
 from mulin.core.notifications.official_account import get_official_account_or_404
 from mulin.core.notifications.ports import OPENID
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError
@@ -33,25 +33,25 @@ TEXT = "text/plain; charset=utf-8"
 log = logging.getLogger(__name__)
 
 
-def _read_incoming(fields: Mapping[str, str]) -> Incoming | None:
+def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None:
     """Return a text, image or audio message from WeChat's fields, or None for any other type."""
     openid, message_id, kind = fields["FromUserName"], fields.get("MsgId", ""), fields.get("MsgType", "")
-    text, media_id = tidy(fields.get("Content", "")), fields.get("MediaId", "")
+    text, media_id = strip_unstorable_characters(fields.get("Content", "")), fields.get("MediaId", "")
     if not message_id:
         raise BadMessageError
     if kind == "text" and text and not text.startswith(STICKER, 1):
-        return Incoming(openid, message_id, text=text)
+        return IncomingMessage(openid, message_id, text=text)
     if kind in {"image", "voice"} and MEDIA_ID.fullmatch(media_id):
-        return Incoming(openid, message_id, media_type=kind, media_id=media_id)
+        return IncomingMessage(openid, message_id, media_type=kind, media_id=media_id)
     return None
 
 
-def _describe_outcome(request: Request, message: Incoming, outcome: Outcome, subject: str) -> str:
-    if outcome is Outcome.COMMUNITY:
+def _describe_outcome(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
+    if outcome is MessageOutcome.COMMUNITY:
         return _("好的，您接下来说的事交给%(place)s。请说吧。") % {"place": Place.objects.get(path=subject).title}
     place = find_community_of_path(Voice.objects.get(thread__number=subject).place_path)
     names = {"number": subject, "place": place and place.title}
-    if outcome is Outcome.ADDED:
+    if outcome is MessageOutcome.ADDED:
         lines = [_("补在 %(number)s 里了，交给%(place)s。要说另一件事，请用“另外”开头。") % names]
     else:
         lines = [
@@ -66,7 +66,7 @@ def _describe_outcome(request: Request, message: Incoming, outcome: Outcome, sub
     return "\n".join([*lines, _("看进展、评一评：%(url)s") % {"url": request.build_absolute_uri(address)}])
 
 
-def _answer(request: Request, fields: Mapping[str, str], now: datetime) -> str:
+def _process_message(request: Request, fields: Mapping[str, str], now: datetime) -> str:
     """Process a WeChat message and return the reply text; empty if none is needed."""
     if not OPENID.fullmatch(fields.get("FromUserName", "")):
         raise BadMessageError
@@ -75,18 +75,18 @@ def _answer(request: Request, fields: Mapping[str, str], now: datetime) -> str:
         return _("有事要反映，直接发文字、照片或语音，马上给您编号。第一次请先发您所在社区的名字。")
     if fields.get("MsgType") == "event" or said in THANKS:
         return ""
-    message = _read_incoming(fields)
+    message = _parse_incoming_message(fields)
     if message is None:
         return _("这一条没有记下。这里只收文字、照片和语音。")
     try:
-        return _describe_outcome(request, message, *receive_message(message, now))
+        return _describe_outcome(request, message, *receive_wechat_message(message, now))
     except Refusal as refusal:
         return _("这一条没有记下。%(why)s") % {"why": refusal}
 
 
 @declare_page_access(everybody=True, post=True, program=True)
 @never_cache
-def receive(request: Request) -> HttpResponse:
+def receive_wechat_callback(request: Request) -> HttpResponse:
     """Echo WeChat's verification of the server URL, or process and answer a message."""
     envelope, now, query = get_official_account_or_404().envelope, timezone.now(), request.GET.dict()
     if envelope is None:
@@ -100,7 +100,7 @@ def receive(request: Request) -> HttpResponse:
             return HttpResponse(status=413)
         fields = envelope.read_signed_message(query, body, now)
         with translation.override(settings.LANGUAGE_CODE):
-            text = _answer(request, fields, now)
+            text = _process_message(request, fields, now)
     except BadSignatureError:
         log.warning("token, key, mode or clock do not match", extra={"event": "wechat.bad_signature"})
         return HttpResponseForbidden()

@@ -34,34 +34,34 @@ def list_usable_cards() -> QuerySet[Card]:
     return cards.select_related("person__place", "person__login")
 
 
-def find_card(sender: Sender) -> Card | None:
+def find_linked_card(sender: Sender) -> Card | None:
     """Return the card linked to a WeChat user, if it can still sign in."""
     linked = WeChatLink.objects.filter(sender_mac__in=sender).values("card")
     return list_usable_cards().filter(pk__in=linked).first()
 
 
-def list_receipts(sender: Sender) -> QuerySet[Voice]:
+def list_linked_receipts(sender: Sender) -> QuerySet[Voice]:
     """Return the voices whose receipts a WeChat user linked and that are still valid, newest first."""
     linked = WeChatLink.objects.filter(sender_mac__in=sender, slip_mac=F("voice__slip_mac")).exclude(slip_mac="")
     rows = Voice.objects.filter(pk__in=linked.values("voice"), speaker__left_on=None)
     return rows.select_related("thread").order_by("-pk")
 
 
-def link_receipt(sender: Sender, voice: Voice, now: datetime) -> None:
+def link_receipt_to_wechat(sender: Sender, voice: Voice, now: datetime) -> None:
     """Let a WeChat user open a voice's receipt, replacing whoever linked it before."""
     values = {"sender_mac": sender[0], "slip_mac": voice.slip_mac, "linked_at": now}
     WeChatLink.objects.update_or_create(voice=voice, defaults=values)
 
 
-def link_card(sender: Sender, card: Card, now: datetime) -> None:
+def link_card_to_wechat(sender: Sender, card: Card, now: datetime) -> None:
     """Let a WeChat user sign in with a card; each user has one card, and each card one user."""
     with transaction.atomic():
         hers = Q(sender_mac__in=sender)
-        end_links(WeChatLink.objects.filter((hers & ~Q(card=card) & ~Q(card=None)) | (Q(card=card) & ~hers)))
+        delete_wechat_links(WeChatLink.objects.filter((hers & ~Q(card=card) & ~Q(card=None)) | (Q(card=card) & ~hers)))
         WeChatLink.objects.update_or_create(card=card, defaults={"sender_mac": sender[0], "linked_at": now})
 
 
-def end_links(rows: QuerySet[WeChatLink]) -> None:
+def delete_wechat_links(rows: QuerySet[WeChatLink]) -> None:
     """Delete WeChat links and end the sessions of the people whose cards they linked."""
     with transaction.atomic():
         for login in Login.objects.filter(person__in=rows.exclude(card=None).values("card__person")):
@@ -70,18 +70,18 @@ def end_links(rows: QuerySet[WeChatLink]) -> None:
         rows.delete()
 
 
-def list_links_of(*people: Person) -> QuerySet[WeChatLink]:
+def list_person_wechat_links(*people: Person) -> QuerySet[WeChatLink]:
     """Return the WeChat links of these people's cards and voices."""
     return WeChatLink.objects.filter(Q(card__person__in=people) | Q(voice__speaker__in=people))
 
 
-def describe_links(person: Person) -> Iterator[PersonalDataRow]:
+def list_wechat_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     """Yield a person's WeChat links as rows of their personal data export."""
-    for link in list_links_of(person).select_related("voice__thread").order_by("pk"):
+    for link in list_person_wechat_links(person).select_related("voice__thread").order_by("pk"):
         what = link.voice.thread.number if link.voice else _("邻里卡")
         yield PersonalDataRow(link.linked_at, _("用微信登录"), _("绑定了微信"), what)
 
 
-def end_merged_links(work: MergeContext) -> None:
+def delete_merged_wechat_links(work: MergeContext) -> None:
     """Delete the WeChat links of two merged person records, so that neither opens what the other held."""
-    end_links(list_links_of(work.kept, work.other))
+    delete_wechat_links(list_person_wechat_links(work.kept, work.other))

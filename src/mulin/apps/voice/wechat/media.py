@@ -28,7 +28,7 @@ WHAT = {"image": "照片", "voice": "语音"}
 GONE, UNREACHABLE = "微信没有给出这个文件。", "几次都没能从微信取回。"
 
 
-def _download(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecording | str:
+def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecording | str:
     """Return a message's file, or a sentence saying why there is none; raise `OSError` to be retried."""
     account = find_official_account()
     if account is None:
@@ -47,30 +47,30 @@ def _download(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecording | 
         return UNREACHABLE
 
 
-def _add_to_report(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:
+def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:
     """Add a file to a voice as a supplement or, if it cannot be kept, a note saying so for worker and sender."""
     by = Viewer(slips=frozenset([number]))
     with catch_refusal() as tried, transaction.atomic():
         if isinstance(file, Photo):
-            intake.correct(number=number, words=PHOTO, photos=[file], by=by, now=now)
+            intake.add_voice_supplement(number=number, words=PHOTO, photos=[file], by=by, now=now)
         elif isinstance(file, ValidatedRecording):
-            intake.correct(number=number, words="", recording=file, by=by, now=now)
+            intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
     if why := file if isinstance(file, str) else tried.why:
-        intake.correct(number=number, words=LOST.format(what=WHAT[media_type], why=why), by=by, now=now)
+        intake.add_voice_supplement(number=number, words=LOST.format(what=WHAT[media_type], why=why), by=by, now=now)
 
 
-def fetch_media(work: JobRun) -> None:
+def fetch_wechat_media(work: JobRun) -> None:
     """Fetch one message's file from WeChat, unless its voice was withdrawn or erased meanwhile."""
     waiting = WeChatMessage.objects.filter(pk=work.facts["message"]).exclude(media_key="")
     wanted = waiting.exclude(voice__state__in=Voice.GONE).select_related("voice__thread")
     row = wanted.first()
-    file = _download(work, row) if row else ""
+    file = _download_media(work, row) if row else ""
     with work.step():
         if row and row.voice and wanted.exists():
-            _add_to_report(row.voice.thread.number, row.media_type, file, work.now())
+            _add_media_to_voice(row.voice.thread.number, row.media_type, file, work.now())
         waiting.update(media_key="")
 
 
-def register() -> None:
+def register_media_job() -> None:
     """Register the media job, with one extra attempt that is reserved for writing the failure note."""
-    jobs.register(JOB, fetch_media, title=_("取回公众号收到的照片和语音"), attempts=TRIES + 1)
+    jobs.register(JOB, fetch_wechat_media, title=_("取回公众号收到的照片和语音"), attempts=TRIES + 1)

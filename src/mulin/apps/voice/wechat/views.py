@@ -25,8 +25,8 @@ from mulin.core.notifications.official_account import get_official_account_or_40
 from mulin.core.pages import Request, declare_page_access
 
 ASKED, SENDER = "wechat.asked", "wechat.sender"  # session keys: the authorisation under way, and whom it found
-PATIENCE = timedelta(minutes=10)  # to come back from WeChat
-VISIT = timedelta(hours=2)  # signing in again takes one press, so a visit need not outlast its link for long
+AUTHORISATION_TIMEOUT = timedelta(minutes=10)  # to come back from WeChat
+SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a visit need not outlast its link for long
 
 
 def _get_sender(request: Request, now: datetime) -> links.Sender:
@@ -34,30 +34,30 @@ def _get_sender(request: Request, now: datetime) -> links.Sender:
     return known["macs"] if known and now.timestamp() < known["until"] else []
 
 
-def _open_linked(request: Request, sender: links.Sender) -> bool:
+def _sign_in_with_links(request: Request, sender: links.Sender) -> bool:
     """Sign in with a WeChat user's linked card and open their receipts; return whether anything was linked."""
-    card = links.find_card(sender)
-    numbers = set(links.list_receipts(sender).values_list("thread__number", flat=True))
+    card = links.find_linked_card(sender)
+    numbers = set(links.list_linked_receipts(sender).values_list("thread__number", flat=True))
     signed_in = bool(request.viewer.ref)
     if card:
         sessions.start_session(request, card.person.login, how=sessions.CARD)
     if numbers:
         request.session[SLIPS] = sorted({*request.session.get(SLIPS, ()), *numbers})
     if card or (numbers and not signed_in):
-        request.session.set_expiry(int(VISIT.total_seconds()))
+        request.session.set_expiry(int(SESSION_LENGTH.total_seconds()))
     return bool(card or numbers)
 
 
 @declare_page_access(everybody=True)
 @never_cache
-def sign_in(request: Request) -> HttpResponse:
+def sign_in_with_wechat(request: Request) -> HttpResponse:
     """Redirect to WeChat's authorisation and handle the return; with `link`, only identify the user for linking."""
     account, now = get_official_account_or_404(), timezone.now()
     if "state" not in request.GET:
         state = secrets.token_hex(16)
         request.session[ASKED] = {
             "state": state,
-            "until": int((now + PATIENCE).timestamp()),
+            "until": int((now + AUTHORISATION_TIMEOUT).timestamp()),
             "link": "link" in request.GET,
             "next": pending.clean_redirect_url(request, request.GET.get("next", "")),
         }
@@ -73,18 +73,18 @@ def sign_in(request: Request) -> HttpResponse:
         return redirect("voice:wechat")
     sender = links.hash_openid(openid)
     request.session.cycle_key()
-    opened = not asked["link"] and _open_linked(request, sender)
-    request.session[SENDER] = {"macs": sender, "until": int((now + VISIT).timestamp())}
+    opened = not asked["link"] and _sign_in_with_links(request, sender)
+    request.session[SENDER] = {"macs": sender, "until": int((now + SESSION_LENGTH).timestamp())}
     return redirect(asked["next"] if opened and asked["next"] else reverse("voice:wechat"))
 
 
-def _find_shown_card(request: Request) -> Card | None:
+def _find_session_card(request: Request) -> Card | None:
     """Return the card whose PIN was entered in this session, or None."""
     shown = request.session.get(sessions.CARD_SHOWN) if request.viewer.person else None
     return links.list_usable_cards().filter(uuid=shown).first() if shown else None
 
 
-def _list_shown_receipts(request: Request) -> list[Voice]:
+def _list_session_receipts(request: Request) -> list[Voice]:
     """Return the voices whose receipts were issued or entered in this session and not replaced since."""
     opened = request.session.get(OPENED, {})
     rows = Voice.objects.filter(thread__number__in=request.viewer.slips & opened.keys()).exclude(slip_mac="")
@@ -95,9 +95,9 @@ def _list_shown_receipts(request: Request) -> list[Voice]:
     ]
 
 
-def _list_own_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLink]:
+def _list_removable_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLink]:
     """Return the links a visitor may remove: their WeChat's and, for a lost phone, their card's and receipts'."""
-    own = Q(sender_mac__in=sender) | Q(voice__in=_list_shown_receipts(request))
+    own = Q(sender_mac__in=sender) | Q(voice__in=_list_session_receipts(request))
     if person := request.viewer.person:
         own |= Q(card__person__uuid=person) | Q(voice__speaker__uuid=person)
     return WeChatLink.objects.filter(own)
@@ -105,25 +105,25 @@ def _list_own_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLi
 
 @declare_page_access(everybody=True, post=True)
 @never_cache
-def manage_links(request: Request) -> HttpResponse:
+def manage_wechat_links(request: Request) -> HttpResponse:
     """Show the card and receipts that this WeChat user can open, and link or unlink them."""
     get_official_account_or_404()
     now = timezone.now()
     sender = _get_sender(request, now)
-    card, receipts = links.find_card(sender), list(links.list_receipts(sender))
-    shown = _find_shown_card(request)
+    card, receipts = links.find_linked_card(sender), list(links.list_linked_receipts(sender))
+    shown = _find_session_card(request)
     new_card = shown if shown != card else None
-    new_receipts = [voice for voice in _list_shown_receipts(request) if voice not in receipts]
-    own = _list_own_links(request, sender)
+    new_receipts = [voice for voice in _list_session_receipts(request) if voice not in receipts]
+    own = _list_removable_links(request, sender)
     if request.POST.get("do") == "unlink":
-        links.end_links(own)
+        links.delete_wechat_links(own)
         auth.logout(request)
         messages.success(request, _("解除了，也已经退出。"))
     elif request.POST.get("do") == "link" and sender and (new_card or new_receipts):
         for voice in new_receipts:
-            links.link_receipt(sender, voice, now)
+            links.link_receipt_to_wechat(sender, voice, now)
         if new_card:
-            links.link_card(sender, new_card, now)
+            links.link_card_to_wechat(sender, new_card, now)
             new_card.person.login.refresh_from_db()  # replacing a link ended her sessions, and this one stays
             auth.update_session_auth_hash(request, new_card.person.login)
         messages.success(request, _("绑定好了，以后在微信里按一下就能进来。"))

@@ -13,9 +13,9 @@ from django.http import HttpRequest, HttpResponse
 from django.utils import timezone
 
 from mulin.apps.culture.actions import planning, rolls, signing
-from mulin.apps.culture.actions.planning import When, Words
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import Activity, Occasion
-from mulin.apps.culture.queries.activities import family
+from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
@@ -29,9 +29,9 @@ TWO_HOURS = timedelta(hours=2)
 
 
 def _announce(kind: str, title: str, place: Place, starts: list[datetime], helpers: int = 0, **more: Any) -> Activity:
-    when = [When(one, one + TWO_HOURS, spot="活动室", helpers=helpers) for one in starts]
-    return planning.announce(
-        kind=kind, words=Words(title), place=place, when=when, by=SYSTEM, now=timezone.now(), **more
+    when = [OccasionPlan(one, one + TWO_HOURS, spot="活动室", helpers=helpers) for one in starts]
+    return planning.announce_activity(
+        kind=kind, words=ActivityDescription(title), place=place, when=when, by=SYSTEM, now=timezone.now(), **more
     )
 
 
@@ -63,7 +63,7 @@ def next_month() -> str:
 
 def bare_activity(row: Activity, _request: HttpRequest) -> HttpResponse:
     """Return an activity's programme as plain text, as a baseline for the real page."""
-    rows = Occasion.objects.filter(family(row)).select_related("activity")
+    rows = Occasion.objects.filter(build_occasions_filter(row)).select_related("activity")
     return HttpResponse("".join(f"{one.activity.title}{one.starts_at}" for one in rows), content_type="text/plain")
 
 
@@ -85,12 +85,12 @@ def roll(rounds: int) -> Iterator[Figure]:
     with transaction.atomic():
         row = _announce("course", "四十个人的课", home, days, 2, leader=teacher)
         how: dict[str, Any] = {"number": row.number, **acting}
-        signing.sign_up_all(parties=[[one] for one in people[2:]], **how)
+        signing.sign_up_parties(parties=[[one] for one in people[2:]], **how)
         for order in range(1, rounds + 1):
-            signing.help_at(order=order, people=people[:2], **how)
+            signing.sign_up_helpers(order=order, people=people[:2], **how)
     for order, day in enumerate(days, 1):
         cpu, wall = time.process_time(), time.perf_counter()
-        rolls.take(order=order, came=people, signed=True, **how | {"now": day + TWO_HOURS})
+        rolls.record_attendance(order=order, came=people, signed=True, **how | {"now": day + TWO_HOURS})
         spent.append(time.process_time() - cpu)
         waited.append(time.perf_counter() - wall)
     note = f"wall {statistics.median(waited) * 1e3:.0f} ms"

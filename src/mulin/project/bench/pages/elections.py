@@ -47,18 +47,20 @@ def counted(community: str, voters: int) -> Election:
     Voter.objects.bulk_create(
         lines + [Voter(election=row, name=f"选民{n}", ground="hukou") for n in range(voters - len(lines))]
     )
-    opening.hang(kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **how)
+    opening.post_election_notices(kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **how)
     for post, names, _seats in POSTS:
         for n in range(names):
-            candidates.nominate(
+            candidates.nominate_candidate(
                 who=f"{post}{n}", posts=[post], woman=bool(n % 2), proposer="party", checker="选举委员会", **how
             )
-    boxes.add_box(name="礼堂", mobile=False, **how)
-    boxes.print_ballots(printed=voters, **how)
-    boxes.hand_box(box=1, seal="1", keepers="看守甲、看守乙", **how)
-    boxes.open_box(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
-    boxes.begin_count(mixed=True, **how)
-    counting.seat_table(caller="唱票", first="计票甲", second="计票乙", scrutineer="监票", declared=True, **how)
+    boxes.add_ballot_box(name="礼堂", mobile=False, **how)
+    boxes.record_ballots_printed(printed=voters, **how)
+    boxes.record_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **how)
+    boxes.record_box_opened(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
+    boxes.begin_ballot_count(mixed=True, **how)
+    counting.create_counting_table(
+        caller="唱票", first="计票甲", second="计票乙", scrutineer="监票", declared=True, **how
+    )
     return row
 
 
@@ -87,7 +89,7 @@ def _saving(seat: Seat, number: int) -> float:
     """Return the CPU milliseconds taken to save one ballot, and roll the save back."""
     with transaction.atomic():
         began = time.process_time()
-        counting.type_sheets(seat=seat, readings={number: Reading("o-o-ooooo---")}, now=timezone.now())
+        counting.record_typed_ballots(seat=seat, readings={number: Reading("o-o-ooooo---")}, now=timezone.now())
         spent = time.process_time() - began
         transaction.set_rollback(True)
     return spent * 1e3

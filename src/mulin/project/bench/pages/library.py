@@ -53,7 +53,7 @@ def _street(residents: int) -> Station:
         by=SYSTEM,
         now=now,
     )
-    return setup.open_station(facility=room, group=group, by=SYSTEM, now=now)
+    return setup.open_lending_station(facility=room, group=group, by=SYSTEM, now=now)
 
 
 def _import(books: int) -> Iterator[Figure]:
@@ -81,7 +81,7 @@ def _earlier_loans(station: Station) -> None:
     then, people = timezone.now() - timedelta(days=9), list(Person.objects.order_by("-pk")[:1000])
     rows = []
     for turn, copy in enumerate(Copy.objects.select_related("item").order_by("-pk")):
-        loan = waiting.new_loan(copy.item, people[turn % len(people)], station, then)
+        loan = waiting.build_loan_request(copy.item, people[turn % len(people)], station, then)
         loan.copy, loan.out_at = copy, then
         loan.state, loan.closed_at = (Loan.State.BACK, then) if turn % 20 else (Loan.State.OUT, None)
         rows.append(loan)

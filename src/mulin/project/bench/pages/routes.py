@@ -11,7 +11,7 @@ from urllib.parse import quote
 
 from django.urls import reverse
 
-from mulin.apps.election.actions.counting import code_of, leave_seat
+from mulin.apps.election.actions.counting import compute_seat_code, unbind_seat_from_device
 from mulin.apps.election.models import Seat
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import LIVE
@@ -114,8 +114,8 @@ def _election(office: Browser, resident: Browser) -> list[Route]:
     row = elections.counted("YX", elections.VOTERS)
     elections.typed(row, elections.VOTERS * 9 // 10)
     seat, typist, number = Seat.objects.get(table__election=row, role="first"), Browser(), row.thread.number
-    leave_seat(seat=seat)
-    typist.send_request(reverse("election:door"), {"code": code_of(seat)})
+    unbind_seat_from_device(seat=seat)
+    typist.send_request(reverse("election:door"), {"code": compute_seat_code(seat)})
     table = partial(elections.bare_table, row)
     pages = (
         ("election", resident, reverse("election:election", args=[number]), table),

@@ -20,7 +20,7 @@ from typing import Any, TypeVar
 from django.db.models import Model
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions.projection import provide_rounds
+from mulin.apps.voice.actions.projection import backfill_matter_rounds
 from mulin.apps.voice.models import CallRequest, Commitment, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import SYSTEM
@@ -326,4 +326,4 @@ def multiply(matters: int, *, others: int, seed: int) -> Iterator[int]:
         batch.insert()
         yield min(start + CHUNK, len(plan))
     town.save_number_series()
-    provide_rounds(using="default")
+    backfill_matter_rounds(using="default")

@@ -14,12 +14,12 @@ from itertools import islice
 from typing import Any
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions.clocks import deadline, version_on
-from mulin.apps.voice.actions.intake import HEARING
-from mulin.apps.voice.actions.projection import columns, provide_rounds
-from mulin.apps.voice.models import Channel, Kind, Matter, ResponseClass, Voice, VoiceLink
+from mulin.apps.voice.actions.clocks import compute_response_deadline, get_response_class_on
+from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
+from mulin.apps.voice.actions.projection import backfill_matter_rounds, build_matter_columns
+from mulin.apps.voice.models import Channel, Matter, ResponseClass, Voice, VoiceKind, VoiceLink
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.categories import USUAL
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_community_committee
@@ -63,7 +63,7 @@ class Crowd:
     def __init__(self, *, seed: int, now: datetime) -> None:
         self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
         self.words, self.quarters, self.now = sentences(seed), quarters(), now
-        self.version: ResponseClass = version_on(KLASS, to_local_date(now))
+        self.version: ResponseClass = get_response_class_on(KLASS, to_local_date(now))
         self.series: dict[tuple[str, int], Series] = {}
 
     def add_voices(self, count: int) -> Iterator[int]:
@@ -72,7 +72,7 @@ class Crowd:
             size = min(CHUNK, count - start)
             self._insert_chunk(list(islice(self.words, size)))
             yield start + size
-        provide_rounds(using="default")
+        backfill_matter_rounds(using="default")
 
     def _issue_next_number(self, code: str, year: int) -> str:
         row = self.series.get((code, year))
@@ -99,7 +99,7 @@ class Crowd:
         self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
     ) -> list[tuple[Thread, EntryData]]:
         quarter = self.chance.choice(self.quarters)
-        door, kind = self.chance.choice(quarter.doors), self.chance.choice(Kind.values)
+        door, kind = self.chance.choice(quarter.doors), self.chance.choice(VoiceKind.values)
         number = self._issue_next_number(quarter.code, to_local_date(at).year)
         sealed, key = Sealed(text=text), secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
@@ -110,7 +110,7 @@ class Crowd:
             state=Voice.State.WAITING,
             opened_at=at,
             changed_at=at,
-            due=at + HEARING,
+            due=at + FIRST_RESPONSE_TIME,
         )
         voice = Voice(
             thread=thread,
@@ -122,7 +122,7 @@ class Crowd:
             recorded_by=SYSTEM.ref,
             heard_at=at,
             recorded_at=at,
-            due_at=None if opens else at + HEARING,
+            due_at=None if opens else at + FIRST_RESPONSE_TIME,
             state=state,
         )
         heard = {
@@ -151,11 +151,11 @@ class Crowd:
         payload = {
             "title": text.partition("，")[0][:60],
             "description": text[:400],
-            "category": self.chance.choice([usual.code for usual in USUAL]),
+            "category": self.chance.choice([usual.code for usual in DEFAULT_CATEGORIES]),
             "class": version.code,
             "class_from": version.starts_on.isoformat(),
             "pause_days": version.pause_days,
-            "due": deadline(version, at).isoformat(),
+            "due": compute_response_deadline(version, at).isoformat(),
             "clock_start": at.isoformat(),
             "holder": str(quarter.committee.uuid),
             "level": 0,
@@ -165,7 +165,7 @@ class Crowd:
 
     @staticmethod
     def _build_matter(voice: Voice, lines: list[EntryData], quarter: Quarter) -> Matter:
-        state = rules.fold(lines)
+        state = rules.fold_matter_entries(lines)
         if state is None:
             raise RuntimeError(lines)
         fact, thread = lines[-1].payload, voice.thread
@@ -179,5 +179,5 @@ class Crowd:
             opened_at=voice.recorded_at,
             holder=quarter.committee,
             version=1,
-            **columns(state),
+            **build_matter_columns(state),
         )

@@ -11,8 +11,8 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake as voices
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.alike import READ, alike
-from mulin.apps.voice.queries.open_texts import everything, keeper
+from mulin.apps.voice.queries.alike import MAX_TYPED_CHARACTERS, find_similar_items
+from mulin.apps.voice.queries.open_texts import build_full_index, keeper
 from mulin.core.access.models import Login
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
@@ -35,7 +35,7 @@ def intake(at: str, count: int) -> Figure:
     for turn in range(count):
         text, door = next(words), doors[turn % len(doors)]
         began = time.perf_counter()
-        voices.record(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
+        voices.record_voice(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
         spent.append((time.perf_counter() - began) * 1e3)
     cpu = (time.process_time() - cpu) / count * 1e3
     note = f"{count} in a row; median {statistics.median(spent):.2f} ms, CPU {cpu:.2f} ms"
@@ -59,12 +59,12 @@ def lists(at: str, pages: int) -> Figure:
 def suggestions(at: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
     said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
-    texts = [(row.words.text[:READ], row.place_path) for row in said]
+    texts = [(row.words.text[:MAX_TYPED_CHARACTERS], row.place_path) for row in said]
     now, began = timezone.now(), time.process_time()
-    keeper.replace_snapshot(everything(to_local_date(now)))
+    keeper.replace_snapshot(build_full_index(to_local_date(now)))
     yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
     spent = [
-        took(lambda text=text, path=path: alike(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
+        took(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
         for text, path in texts
     ]
     note = f"{len(spent)} questions, each the best of {ROUNDS}; median {statistics.median(spent):.1f} ms"

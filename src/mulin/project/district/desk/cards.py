@@ -29,7 +29,7 @@ TITLE = pgettext_lazy("menu", "各街道工作法")
 
 
 def _describe_file(file: str, **more: Any) -> dict[str, Any]:
-    sent, *ancestors = method_file.opened(file.encode())
+    sent, *ancestors = method_file.parse_method_file(file.encode())
     texts = [(label, getattr(sent.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
     return {"sent": sent, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **more}
 

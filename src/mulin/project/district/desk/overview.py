@@ -16,7 +16,7 @@ from django.utils.translation import pgettext, pgettext_lazy
 from mulin.apps.reports.desk.office import PAGE_SPAN, SPANS
 from mulin.apps.reports.overview_panels import TREND, format_rate
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
-from mulin.apps.voice.queries.rates import least_on
+from mulin.apps.voice.queries.rates import get_minimum_sample_on
 from mulin.core import gate
 from mulin.core.charts import render_sparkline, render_trend_chart
 from mulin.core.exports import NOBODY
@@ -166,7 +166,7 @@ def show_overview(request: Request) -> HttpResponse:
     need_view(request.viewer)
     now, streets = timezone.now(), list(list_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
-    period, least = Period.ending_now(now, span), least_on(to_local_date(now))
+    period, least = Period.ending_now(now, span), get_minimum_sample_on(to_local_date(now))
     totals = add_figures(streets, [month.text for month in period.months], now)
     if file := build_spreadsheet_response(request, TITLE, lambda: _build_export(totals, period), discloses=NOBODY):
         return file

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.press.queries import methods
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
-from mulin.apps.voice.queries.facts import moment
+from mulin.apps.voice.queries.facts import format_local_timestamp
 from mulin.apps.voice.rules import month as months
 from mulin.core.access.models import ApiKey
 from mulin.core.records.days import to_local_date
@@ -31,7 +31,7 @@ keyed = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
 
 def _read_month(given: Mapping[str, Any], name: str, now: datetime) -> months.Month:
     """Parse a month query parameter, defaulting to the current month."""
-    return months.Month(months.read(given.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
+    return months.Month(months.parse_month(given.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
 
 
 def _get_hash(seq: int) -> str | None:
@@ -51,16 +51,16 @@ def status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG00
     return ApiResult(
         {
             "format": shapes.FORMAT,
-            "made_at": moment(now),
+            "made_at": format_local_timestamp(now),
             # A first entry always exists here, because issuing the API key wrote one.
             "identity": Entry.objects.order_by("seq").values_list("hash", flat=True).first(),
             "name": top.name,
             "name_en": top.name_en,
             "version": facts.mulin,
             "backups_on": facts.backups_on,
-            "backup": backup and {"at": moment(backup.at), "missing_files": backup.missing},
-            "drill": drill and {"at": moment(drill.at), "passed": drill.good},
-            "verification": verified and {"at": moment(verified.at), "findings": verified.found},
+            "backup": backup and {"at": format_local_timestamp(backup.at), "missing_files": backup.missing},
+            "drill": drill and {"at": format_local_timestamp(drill.at), "passed": drill.good},
+            "verification": verified and {"at": format_local_timestamp(verified.at), "findings": verified.found},
         }
     )
 
@@ -125,10 +125,10 @@ def _describe_offer(offer: Offer) -> dict[str, Any]:
 )
 def method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's public method card files and the state of each card offered by the district."""
-    own = methods.shown().filter(home="").order_by("-pk")[:MOST_CARDS]
+    own = methods.list_published_methods().filter(home="").order_by("-pk")[:MOST_CARDS]
     return ApiResult(
         {
-            "files": [methods.as_file(one, to_local_date(now)).decode() for one in own],
+            "files": [methods.export_method_file(one, to_local_date(now)).decode() for one in own],
             "offers": [_describe_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
         }
     )

@@ -9,16 +9,16 @@ from typing import Any
 
 from django.db.models import Case, Count, F, IntegerField, Q, QuerySet, When
 
-from mulin.apps.reports.queries.figures import ON_TIME, build_figures
-from mulin.apps.reports.queries.month import heard_during
+from mulin.apps.reports.queries.figures import ON_TIME, build_overview_figure_queries
+from mulin.apps.reports.queries.month import match_voices_in_month
 from mulin.apps.reports.queries.overview import Period
 from mulin.apps.voice.models import Matter, Round, Voice
 from mulin.apps.voice.queries import categories, rates
-from mulin.apps.voice.queries.matters import in_state
+from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import Which
-from mulin.apps.voice.rules.state import Result
+from mulin.apps.voice.rules.rates import RateKind
+from mulin.apps.voice.rules.state import RoundResult
 from mulin.core import measuring
 from mulin.core.measured import IndicatorCell, IndicatorHistory
 from mulin.core.records import definitions
@@ -41,13 +41,15 @@ def _by_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = 
 
 def _list_parts(period: Period, now: datetime) -> Iterator[Part]:
     """Yield the querysets and conditions to count, the same as on the sub-district's overview and rates pages."""
-    figures, numbers = build_figures(to_local_date(now)), [month.number for month in period.months]
+    figures, numbers = build_overview_figure_queries(to_local_date(now)), [month.number for month in period.months]
     yield _by_month(figures["opened"].rows, "opened_at", period), "category", {"opened": ALL}
     yield _by_month(figures["delivered"].rows, "delivered_at", period), "matter__category", {"delivered": ALL}
     due = _by_month(figures["due"].rows, "due_on", period, days=True)
     yield due, "matter__category", {"due": ALL, "on_time": ON_TIME}
-    rounds = Round.objects.exclude(result=Result.MERGED)
-    answered, solved, satisfied = (rates.parts(which, now) for which in (Which.ANSWERED, Which.SOLVED, Which.SATISFIED))
+    rounds = Round.objects.exclude(result=RoundResult.MERGED)
+    answered, solved, satisfied = (
+        rates.build_rate_conditions(which, now) for which in (RateKind.ANSWERED, RateKind.SOLVED, RateKind.SATISFIED)
+    )
     yield (
         rounds.filter(due_month__in=numbers).annotate(month=F("due_month")),
         "matter__category",
@@ -75,20 +77,21 @@ def _count_monthly(period: Period, now: datetime) -> list[dict[str, Any]]:
 
 
 def _count_standing(now: datetime) -> list[dict[str, Any]]:
-    states = {name: Count("pk", filter=in_state(name, now)) for name in STANDING}
+    states = {name: Count("pk", filter=build_state_condition(name, now)) for name in STANDING}
     rows = Matter.objects.filter(phase__in=[*LIVE]).order_by().values("category").annotate(**states)
     return sorted(map(dict, rows), key=lambda row: str(row["category"]))
 
 
 def count_figures(period: Period, now: datetime) -> dict[str, Any]:
     """Count cases by month and category from the current records, along with the cases open now."""
-    heard = {f"in_{month.number}": Count("pk", filter=heard_during(month)) for month in period.months}
+    heard = {f"in_{month.number}": Count("pk", filter=match_voices_in_month(month)) for month in period.months}
     requests = Voice.objects.aggregate(**heard, waiting=Count("pk", filter=Q(state=Voice.State.WAITING)))
     return {
         "months": [month.text for month in period.months],
-        "least": rates.least_on(to_local_date(now)),
+        "least": rates.get_minimum_sample_on(to_local_date(now)),
         "categories": [
-            {"code": one.code, "name": one.name, "name_en": one.name_en} for one in categories.known().values()
+            {"code": one.code, "name": one.name, "name_en": one.name_en}
+            for one in categories.get_all_categories().values()
         ],
         "monthly": _count_monthly(period, now),
         "standing": _count_standing(now),

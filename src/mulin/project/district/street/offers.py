@@ -30,7 +30,7 @@ def _find_here(card: object, revision: int) -> Method | None:
 
 def receive_offer(*, file: str, now: datetime) -> Offer:
     """Store an offered method card; a newer revision replaces the offer, whatever was decided on the older one."""
-    sent = method_file.opened(file.encode())[0]
+    sent = method_file.parse_method_file(file.encode())[0]
     with transaction.atomic():
         lock_district()
         offer = Offer.objects.filter(card=sent.uuid).first() or Offer(card=sent.uuid, revision=0)
@@ -53,7 +53,7 @@ def accept_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: 
         if offer.revision != based_on:
             raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
         method = _find_here(offer.card, offer.revision)
-        method = method or methods.bring(data=offer.file.encode(), place=place, by=by, now=now)
+        method = method or methods.import_method_file(data=offer.file.encode(), place=place, by=by, now=now)
         offer.state = OfferState.TAKEN
         offer.save(update_fields=["state"])
     return method

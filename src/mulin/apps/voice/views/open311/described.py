@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.views.open311.reading import MOST
+from mulin.apps.voice.views.open311.reading import MAX_PAGE_SIZE
 
 Schema = dict[str, Any]
 _TEXT, _MAYBE = {"type": "string"}, {"type": ["string", "null"]}
@@ -13,16 +13,16 @@ _MOMENT = {"type": "string", "format": "date-time"}
 _DEGREES = {"type": ["number", "null"]}
 
 
-def _object(**fields: Schema) -> Schema:
+def _build_object_schema(**fields: Schema) -> Schema:
     return {"type": "object", "properties": fields, "required": list(fields), "additionalProperties": False}
 
 
-def _list(item: Schema) -> Schema:
+def _build_array_schema(item: Schema) -> Schema:
     return {"type": "array", "items": item}
 
 
-_ERRORS = _list(_object(code={"type": "integer"}, description=_TEXT))
-_SERVICE = _object(
+_ERRORS = _build_array_schema(_build_object_schema(code={"type": "integer"}, description=_TEXT))
+_SERVICE = _build_object_schema(
     service_code=_TEXT,
     service_name=_TEXT,
     description=_TEXT,
@@ -31,7 +31,7 @@ _SERVICE = _object(
     keywords=_TEXT,
     group=_TEXT,
 )
-_ATTRIBUTE = _object(
+_ATTRIBUTE = _build_object_schema(
     variable={"type": "boolean"},
     code=_TEXT,
     datatype={"enum": ["string", "datetime", "singlevaluelist", "multivaluelist"]},
@@ -39,9 +39,9 @@ _ATTRIBUTE = _object(
     datatype_description=_MAYBE,
     order={"type": "integer"},
     description=_TEXT,
-    values=_list(_object(key=_TEXT, name=_TEXT)),
+    values=_build_array_schema(_build_object_schema(key=_TEXT, name=_TEXT)),
 )
-_REQUEST = _object(
+_REQUEST = _build_object_schema(
     service_request_id=_TEXT,
     status={"enum": ["open", "closed"]},
     status_notes=_TEXT,
@@ -60,11 +60,11 @@ _REQUEST = _object(
     long=_DEGREES,
     media_url=_MAYBE,
 )
-_POSTED = _object(service_request_id=_TEXT, service_notice=_TEXT, account_id=_MAYBE)
-_TOKEN = _object(service_request_id=_TEXT, token=_TEXT)
+_POSTED = _build_object_schema(service_request_id=_TEXT, service_notice=_TEXT, account_id=_MAYBE)
+_TOKEN = _build_object_schema(service_request_id=_TEXT, token=_TEXT)
 
 
-def _form(code: Schema) -> Schema:
+def _build_post_form_schema(code: Schema) -> Schema:
     return {
         "type": "object",
         "properties": {
@@ -83,68 +83,76 @@ def _form(code: Schema) -> Schema:
     }
 
 
-def _answer(about: str, schema: Schema) -> Schema:
+def _build_response_spec(about: str, schema: Schema) -> Schema:
     return {"description": about, "content": {"application/json": {"schema": schema}}}
 
 
-def _operation(name: str, summary: str, schema: Schema, *parameters: Schema, status: str = "200") -> Schema:
-    wrong = {code: _answer(about, _ERRORS) for code, about in (("400", "Wrong"), ("404", "There is none"))}
+def _build_operation_spec(name: str, summary: str, schema: Schema, *parameters: Schema, status: str = "200") -> Schema:
+    wrong = {code: _build_response_spec(about, _ERRORS) for code, about in (("400", "Wrong"), ("404", "There is none"))}
     return {
         "operationId": f"open311_{name}",
         "tags": ["Open311 GeoReport v2"],
         "summary": summary,
-        "parameters": [_query("jurisdiction_id", {"type": "string"}), *parameters],
-        "responses": {status: _answer(summary, schema), **wrong},
+        "parameters": [_build_query_parameter("jurisdiction_id", {"type": "string"}), *parameters],
+        "responses": {status: _build_response_spec(summary, schema), **wrong},
     }
 
 
-def _query(name: str, schema: Schema) -> Schema:
+def _build_query_parameter(name: str, schema: Schema) -> Schema:
     """Build an OpenAPI query parameter; by the specification an empty value equals an absent one."""
     return {"name": name, "in": "query", "schema": {"anyOf": [schema, {"const": ""}]}}
 
 
-def _in_path(name: str) -> Schema:
+def _build_path_parameter(name: str) -> Schema:
     return {"name": name, "in": "path", "required": True, "schema": {"type": "string", "minLength": 1}}
 
 
-def paths(way: str = "/open311/v2") -> Schema:
+def build_open311_openapi_paths(way: str = "/open311/v2") -> Schema:
     """Return the OpenAPI path items of Open311, with today's categories as service codes."""
-    service: Schema = {"type": "string", "enum": list(categories.names())}
-    post = _operation("post", "Bring in what somebody says.", _list(_POSTED), status="201")
+    service: Schema = {"type": "string", "enum": list(categories.get_current_category_names())}
+    post = _build_operation_spec("post", "Bring in what somebody says.", _build_array_schema(_POSTED), status="201")
     post["requestBody"] = {
         "required": True,
-        "content": {"application/x-www-form-urlencoded": {"schema": _form(service)}},
+        "content": {"application/x-www-form-urlencoded": {"schema": _build_post_form_schema(service)}},
     }
     for code, about in (("403", "No key, or a wrong one"), ("429", "Too much within a minute")):
-        post["responses"][code] = _answer(about, _ERRORS)
-    post["responses"]["200"] = _answer("The same was sent before", _list(_POSTED))
-    definition = _object(service_code=_TEXT, attributes=_list(_ATTRIBUTE))
+        post["responses"][code] = _build_response_spec(about, _ERRORS)
+    post["responses"]["200"] = _build_response_spec("The same was sent before", _build_array_schema(_POSTED))
+    definition = _build_object_schema(service_code=_TEXT, attributes=_build_array_schema(_ATTRIBUTE))
     return {
-        f"{way}/services.json": {"get": _operation("services", "What one can report.", _list(_SERVICE))},
+        f"{way}/services.json": {
+            "get": _build_operation_spec("services", "What one can report.", _build_array_schema(_SERVICE))
+        },
         f"{way}/services/{{service_code}}.json": {
-            "get": _operation("service", "What a service asks besides.", definition, _in_path("service_code"))
+            "get": _build_operation_spec(
+                "service", "What a service asks besides.", definition, _build_path_parameter("service_code")
+            )
         },
         f"{way}/requests.json": {
-            "get": _operation(
+            "get": _build_operation_spec(
                 "requests",
                 "Requests, the latest first.",
-                _list(_REQUEST),
-                _query("service_request_id", _TEXT),
-                _query("service_code", service),
-                _query("start_date", _MOMENT),
-                _query("end_date", _MOMENT),
-                _query("status", {"enum": ["open", "closed", "open,closed"]}),
-                _query("page", {"type": "integer", "minimum": 1, "maximum": 100_000}),
-                _query("page_size", {"type": "integer", "minimum": 1, "maximum": MOST}),
-                _query("updated_after", _MOMENT),
-                _query("updated_before", _MOMENT),
+                _build_array_schema(_REQUEST),
+                _build_query_parameter("service_request_id", _TEXT),
+                _build_query_parameter("service_code", service),
+                _build_query_parameter("start_date", _MOMENT),
+                _build_query_parameter("end_date", _MOMENT),
+                _build_query_parameter("status", {"enum": ["open", "closed", "open,closed"]}),
+                _build_query_parameter("page", {"type": "integer", "minimum": 1, "maximum": 100_000}),
+                _build_query_parameter("page_size", {"type": "integer", "minimum": 1, "maximum": MAX_PAGE_SIZE}),
+                _build_query_parameter("updated_after", _MOMENT),
+                _build_query_parameter("updated_before", _MOMENT),
             ),
             "post": post,
         },
         f"{way}/requests/{{service_request_id}}.json": {
-            "get": _operation("request", "One request.", _list(_REQUEST), _in_path("service_request_id"))
+            "get": _build_operation_spec(
+                "request", "One request.", _build_array_schema(_REQUEST), _build_path_parameter("service_request_id")
+            )
         },
         f"{way}/tokens/{{token}}.json": {
-            "get": _operation("token", "The number of a token.", _list(_TOKEN), _in_path("token"))
+            "get": _build_operation_spec(
+                "token", "The number of a token.", _build_array_schema(_TOKEN), _build_path_parameter("token")
+            )
         },
     }

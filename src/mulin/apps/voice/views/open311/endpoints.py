@@ -18,11 +18,18 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import posting
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries import requests as queries
-from mulin.apps.voice.queries.locating import Sure
-from mulin.apps.voice.queries.requests import Asked
-from mulin.apps.voice.rules.geo_services import Service
+from mulin.apps.voice.queries.locating import LocationMatch
+from mulin.apps.voice.queries.requests import ServiceRequestFilters
+from mulin.apps.voice.rules.geo_services import Open311Service
 from mulin.apps.voice.views.open311 import reading
-from mulin.apps.voice.views.open311.answers import TYPES, Wrong, answer, errors, format_of, split
+from mulin.apps.voice.views.open311.answers import (
+    TYPES,
+    Wrong,
+    build_open311_error_response,
+    build_open311_response,
+    choose_response_format,
+    split_format_suffix,
+)
 from mulin.core.access import limits
 from mulin.core.access.models import ApiKey
 from mulin.core.access.queries import find_api_key_by_token
@@ -34,7 +41,7 @@ from mulin.core.refusals import Refusal
 
 SPECIFICATION = "http://wiki.open311.org/GeoReport_v2"
 CHANGED = "2026-11-24T08:00:00+08:00"  # when the services or their questions last changed
-A_MINUTE = 60  # posts of one key
+POSTS_PER_MINUTE = 60  # posts of one key
 TESTED = "TEST"
 _FORM = ("application/x-www-form-urlencoded", "multipart/form-data")
 _UNREADABLE = (BadRequest, SuspiciousOperation, MultiPartParserError)
@@ -42,7 +49,7 @@ _UNREADABLE = (BadRequest, SuspiciousOperation, MultiPartParserError)
 Method = Callable[..., HttpResponse]
 
 
-def method(*, post: bool = False) -> Callable[[Method], Method]:
+def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
     """Decorate a public, cookieless Open311 view, returning its errors in the requested format."""
 
     def wrap(view: Method) -> Method:
@@ -52,20 +59,20 @@ def method(*, post: bool = False) -> Callable[[Method], Method]:
             for name, value in given.items():
                 named[name] = value
                 if name in {"code", "number"}:
-                    named[name], form = split(value)
-            form = format_of(request, form)
+                    named[name], form = split_format_suffix(value)
+            form = choose_response_format(request, form)
             try:
-                whole = _street()
+                whole = _require_street()
                 sent = request.GET
                 reading.check_jurisdiction(sent.get("jurisdiction_id", "").strip(), whole, request.get_host())
                 response = view(request, whole, form, **named)
             except Wrong as wrong:
-                response = errors(form, wrong)
+                response = build_open311_error_response(form, wrong)
             except (DatabaseError, InterfaceError) as fault:
                 if not is_transient_error(fault):
                     raise
                 said = _("存东西的地方一时连不上，收下了没有还说不准。请过一分钟原样再递，不会记成两条。")
-                response = errors(form, Wrong(503, said))
+                response = build_open311_error_response(form, Wrong(503, said))
             if response.status_code in {429, 503}:
                 response["Retry-After"] = "60"
             if request.method != "POST":
@@ -77,15 +84,15 @@ def method(*, post: bool = False) -> Callable[[Method], Method]:
     return wrap
 
 
-def _street() -> Place:
+def _require_street() -> Place:
     found = find_subdistrict()
     if found is None:
         raise Wrong(404, _("这里还没有建好街道。"))
     return found
 
 
-@method()
-def discovery(request: Request, whole: Place, form: str) -> HttpResponse:
+@open311_view()
+def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpResponse:
     """Return the Open311 discovery document, which lists the production and test endpoints."""
     endpoints = [
         {
@@ -104,14 +111,14 @@ def discovery(request: Request, whole: Place, form: str) -> HttpResponse:
         "key_service": _("请向%(street)s的管理员要 api_key；读不用密钥。") % {"street": whole.name},
         "endpoints": endpoints,
     }
-    return answer(form, "discovery", found)
+    return build_open311_response(form, "discovery", found)
 
 
-def _row(service: Service) -> dict[str, Any]:
-    words = categories.known()[service.code].words
+def _serialize_service(service: Open311Service) -> dict[str, Any]:
+    words = categories.get_all_categories()[service.code].words
     return {
         "service_code": service.code,
-        "service_name": categories.name(service.code),
+        "service_name": categories.get_category_name(service.code),
         "description": str(service.description),
         "metadata": bool(service.attributes),
         "type": "realtime",
@@ -120,16 +127,20 @@ def _row(service: Service) -> dict[str, Any]:
     }
 
 
-@method()
-def services(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:  # noqa: ARG001
+@open311_view()
+def list_open311_services(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:  # noqa: ARG001
     """List the categories in which a request can be submitted."""
-    return answer(form, "services", [_row(queries.as_service(code)) for code in categories.names()])
+    return build_open311_response(
+        form,
+        "services",
+        [_serialize_service(queries.get_open311_service(code)) for code in categories.get_current_category_names()],
+    )
 
 
-@method()
-def service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:  # noqa: ARG001
+@open311_view()
+def show_open311_service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return an Open311 service's definition, with its extra attributes."""
-    found = reading.service_of(code)
+    found = reading.get_requested_service(code)
     attributes = [
         {
             "variable": True,
@@ -143,37 +154,43 @@ def service(request: Request, whole: Place, form: str, *, code: str, testing: bo
         }
         for order, asked in enumerate(found.attributes, 1)
     ]
-    return answer(form, "service_definition", {"service_code": found.code, "attributes": attributes})
+    return build_open311_response(form, "service_definition", {"service_code": found.code, "attributes": attributes})
 
 
-@method(post=True)
-def requests(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
+@open311_view(post=True)
+def list_or_create_open311_requests(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
     """List the service requests that match the query, or create one on POST."""
     if request.method == "POST":
-        return _post(request, whole, form, testing=testing)
-    asked = reading.asked_of(request.GET, now=timezone.now())
-    start, stop = reading.page_of(request.GET)
-    return answer(form, "service_requests", queries.shown(queries.requests(asked), start=start, stop=stop))
+        return _create_service_request(request, whole, form, testing=testing)
+    asked = reading.parse_request_filters(request.GET, now=timezone.now())
+    start, stop = reading.parse_page_range(request.GET)
+    return build_open311_response(
+        form,
+        "service_requests",
+        queries.serialize_service_requests(queries.filter_service_requests(asked), start=start, stop=stop),
+    )
 
 
-@method()
-def request_(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
+@open311_view()
+def show_open311_request(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return one service request by its number."""
-    found = queries.shown(queries.requests(Asked(numbers=(number,))))
+    found = queries.serialize_service_requests(
+        queries.filter_service_requests(ServiceRequestFilters(numbers=(number,)))
+    )
     if not found:
         raise Wrong(404, _("没有这个 service_request_id：%(given)s") % {"given": number[:80]})
-    return answer(form, "service_requests", found)
+    return build_open311_response(form, "service_requests", found)
 
 
-@method()
-def token(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
+@open311_view()
+def resolve_open311_token(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return the request number for a token; numbers are issued at once, so each is its own token."""
-    if not queries.requests(Asked(numbers=(number,))).exists():
+    if not queries.filter_service_requests(ServiceRequestFilters(numbers=(number,))).exists():
         raise Wrong(404, _("没有这个 token：%(given)s") % {"given": number[:80]})
-    return answer(form, "service_requests", [{"service_request_id": number, "token": number}])
+    return build_open311_response(form, "service_requests", [{"service_request_id": number, "token": number}])
 
 
-def _sent(request: Request) -> QueryDict:
+def _read_posted_form(request: Request) -> QueryDict:
     """Return the posted form data, rejecting files and any other content type, above all XML."""
     if request.content_type not in _FORM:
         raise Wrong(400, _("请用 application/x-www-form-urlencoded 递送。"))
@@ -188,8 +205,8 @@ def _sent(request: Request) -> QueryDict:
     return post
 
 
-def _key(post: QueryDict, *, testing: bool) -> ApiKey:
-    token = reading.clean(post.get("api_key", ""))
+def _require_api_key(post: QueryDict, *, testing: bool) -> ApiKey:
+    token = reading.clean_parameter(post.get("api_key", ""))
     if not token:
         raise Wrong(403, _("缺 api_key。"))
     key = find_api_key_by_token(token)
@@ -200,26 +217,26 @@ def _key(post: QueryDict, *, testing: bool) -> ApiKey:
     return key
 
 
-def _post(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
+def _create_service_request(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
     now = timezone.now()
-    post = _sent(request)
-    key = _key(post, testing=testing)
-    if not limits.consume_attempt(f"open311:{key.uuid}", limit=A_MINUTE, window=timedelta(minutes=1), now=now):
+    post = _read_posted_form(request)
+    key = _require_api_key(post, testing=testing)
+    if not limits.consume_attempt(f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now):
         raise Wrong(429, _("这个程序一分钟里递得太多了，请过一分钟再递；已经收下的都在。"))
-    reading.check_jurisdiction(reading.clean(post.get("jurisdiction_id", "")), whole, request.get_host())
-    sent, sure = reading.read_post(post, whole)
+    reading.check_jurisdiction(reading.clean_parameter(post.get("jurisdiction_id", "")), whole, request.get_host())
+    sent, sure = reading.parse_open311_post(post, whole)
     notice = {
-        Sure.PLACE: "",
-        Sure.OUTSIDE: _("这个位置不在%(street)s里，先由街道收下。") % {"street": whole.name},
-        Sure.UNKNOWN: _("看不出是哪个社区，先由街道收下。"),
+        LocationMatch.PLACE: "",
+        LocationMatch.OUTSIDE: _("这个位置不在%(street)s里，先由街道收下。") % {"street": whole.name},
+        LocationMatch.UNKNOWN: _("看不出是哪个社区，先由街道收下。"),
     }[sure]
     try:
         if testing:
-            posting.check(sent=sent, now=now)
+            posting.validate_open311_request(sent=sent, now=now)
             number, new = f"{TESTED}-{sent.print[:12]}", True
             notice += _("这是测试：都对，什么都没有留下。")
         else:
-            slip, new = posting.post(sent=sent, key=key, now=now)
+            slip, new = posting.record_open311_request(sent=sent, key=key, now=now)
             number = slip.voice.thread.number
             door = request.build_absolute_uri(reverse("voice:slip_door"))
             notice += _(
@@ -229,22 +246,22 @@ def _post(request: Request, whole: Place, form: str, *, testing: bool) -> HttpRe
     except Refusal as refusal:
         raise Wrong(400, str(refusal)) from refusal
     row = {"service_request_id": number, "service_notice": notice, "account_id": None}
-    return answer(form, "service_requests", [row], status=201 if new else 200)
+    return build_open311_response(form, "service_requests", [row], status=201 if new else 200)
 
 
-def _both(name: str, route: str, view: Method, **given: object) -> list[URLPattern]:
+def _build_format_routes(name: str, route: str, view: Method, **given: object) -> list[URLPattern]:
     """Return the URL patterns of a collection: bare, `.xml` and `.json`."""
     plain = [path(route, view, given, name=name)]
     return plain + [path(f"{route}.{form}", view, {"form": form, **given}, name=f"{name}_{form}") for form in TYPES]
 
 
-urlpatterns = _both("open311", "open311/discovery", discovery)
+urlpatterns = _build_format_routes("open311", "open311/discovery", show_open311_discovery)
 for _way, _prefix in (("open311/v2", "open311"), ("open311/test/v2", "open311_test")):
     _testing = {"testing": _prefix == "open311_test"}
     urlpatterns += [
-        *_both(f"{_prefix}_services", f"{_way}/services", services, **_testing),
-        path(f"{_way}/services/<str:code>", service, _testing, name=f"{_prefix}_service"),
-        *_both(f"{_prefix}_requests", f"{_way}/requests", requests, **_testing),
-        path(f"{_way}/requests/<str:number>", request_, _testing, name=f"{_prefix}_request"),
-        path(f"{_way}/tokens/<str:number>", token, _testing, name=f"{_prefix}_token"),
+        *_build_format_routes(f"{_prefix}_services", f"{_way}/services", list_open311_services, **_testing),
+        path(f"{_way}/services/<str:code>", show_open311_service, _testing, name=f"{_prefix}_service"),
+        *_build_format_routes(f"{_prefix}_requests", f"{_way}/requests", list_or_create_open311_requests, **_testing),
+        path(f"{_way}/requests/<str:number>", show_open311_request, _testing, name=f"{_prefix}_request"),
+        path(f"{_way}/tokens/<str:number>", resolve_open311_token, _testing, name=f"{_prefix}_token"),
     ]
