@@ -17,7 +17,7 @@ import psycopg
 from django.db import connection
 
 from mulin.project.moving import schemas
-from mulin.project.moving.target import with_schema
+from mulin.project.moving.target import replace_url_schema
 from tests.cluster import binaries, empty_database
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -51,7 +51,7 @@ def _postgres(program: str, *words: str) -> None:
 
 def _settle(url: str, source: str, target: str) -> None:
     with psycopg.connect(url) as plain:
-        schemas.settle(plain.cursor(), source=source, target=target)
+        schemas.move_schema_contents(plain.cursor(), source=source, target=target)
 
 
 def _load(database: str, url: str) -> None:
@@ -64,7 +64,7 @@ def _load(database: str, url: str) -> None:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not kept.exists():
             with empty_database(url, f"migrated_{os.getpid()}") as new:
-                env = {**os.environ, "DATABASE_URL": with_schema(new, "street")}
+                env = {**os.environ, "DATABASE_URL": replace_url_schema(new, "street")}
                 subprocess.run(
                     [sys.executable, "-m", "mulin", "migrate"], env=env, check=True, stdout=subprocess.DEVNULL
                 )

@@ -12,7 +12,7 @@ from django.conf import settings
 from django.test import override_settings
 
 from mulin.core import storage
-from mulin.project.storage_settings import read_storage
+from mulin.project.storage_settings import build_storage_settings
 
 
 @contextmanager
@@ -30,7 +30,7 @@ def start_store() -> Iterator[str]:
 
 def use(variables: dict[str, str]) -> Any:
     """Have this process keep its files as these MULIN_S3_* say; without any, in its folder."""
-    return override_settings(STORAGES=settings.STORAGES | {"default": read_storage(variables)})
+    return override_settings(STORAGES=settings.STORAGES | {"default": build_storage_settings(variables)})
 
 
 def make_bucket(endpoint: str) -> dict[str, str]:

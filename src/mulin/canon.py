@@ -19,7 +19,7 @@ class NotCanonical(ValueError):  # noqa: N818 - named by what it is
     """The error for a value that has no canonical JSON form."""
 
 
-def _check(value: Any, path: str) -> None:
+def _require_canonical(value: Any, path: str) -> None:
     if value is None or isinstance(value, bool | int):
         return
     if isinstance(value, str):
@@ -32,23 +32,25 @@ def _check(value: Any, path: str) -> None:
         return
     if isinstance(value, list | tuple):
         for index, item in enumerate(value):
-            _check(item, f"{path}[{index}]")
+            _require_canonical(item, f"{path}[{index}]")
         return
     if isinstance(value, dict):
         for key, item in value.items():
             if not isinstance(key, str):
                 raise NotCanonical(f"{path}: key {key!r} is not a string")
-            _check(key, f"{path}.key")
-            _check(item, f"{path}.{key}")
+            _require_canonical(key, f"{path}.key")
+            _require_canonical(item, f"{path}.{key}")
         return
     raise NotCanonical(f"{path}: {type(value).__name__} has no canonical form")
 
 
 # Writes what is known to have a canonical form; `dumps` looks first. Made once: making it costs as much as writing.
-write = json.JSONEncoder(ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False).encode
+encode_json_unchecked = json.JSONEncoder(
+    ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False
+).encode
 
 
-def dumps(value: Any) -> str:
+def to_canonical_json(value: Any) -> str:
     """Serialise a value as canonical JSON, so that equal values always give equal text.
 
     Raises
@@ -58,33 +60,33 @@ def dumps(value: Any) -> str:
 
     Examples
     --------
-    >>> dumps({"b": [1, None, True], "a": "睦邻"})
+    >>> to_canonical_json({"b": [1, None, True], "a": "睦邻"})
     '{"a":"睦邻","b":[1,null,true]}'
-    >>> dumps({"share": 0.5})
+    >>> to_canonical_json({"share": 0.5})
     Traceback (most recent call last):
     mulin.canon.NotCanonical: $.share: float has no canonical form
     """
-    _check(value, "$")
-    return write(value)
+    _require_canonical(value, "$")
+    return encode_json_unchecked(value)
 
 
-def link(previous: str, body: str) -> str:
+def compute_chain_hash(previous: str, body: str) -> str:
     """Return the hexadecimal SHA-256 that links a body to the previous hash in a chain.
 
     Examples
     --------
-    >>> link(GENESIS, "{}")[:16]
+    >>> compute_chain_hash(GENESIS, "{}")[:16]
     '5649d09ed68c1715'
     """
     return hashlib.sha256(f"{previous}\n{body}".encode()).hexdigest()
 
 
-def code(text: str, length: int = 12, group: int = 4) -> str:
+def compute_check_code(text: str, length: int = 12, group: int = 4) -> str:
     """Return a short code derived from a text's hash, in groups of base 32 characters, for printing on paper.
 
     Examples
     --------
-    >>> code("2026-11-24")
+    >>> compute_check_code("2026-11-24")
     'MGSW-HEM3-20E7'
     """
     number = int.from_bytes(hashlib.sha256(text.encode()).digest(), "big") >> (256 - 5 * length)
@@ -92,16 +94,16 @@ def code(text: str, length: int = 12, group: int = 4) -> str:
     return "-".join(signs[start : start + group] for start in range(0, length, group))
 
 
-def read_code(typed: str) -> str:
+def normalize_typed_code(typed: str) -> str:
     """Normalise a code typed from paper, ignoring case, width, spaces, punctuation and look-alike letters.
 
     Examples
     --------
-    >>> read_code(" mgsw hem3-20e7")
+    >>> normalize_typed_code(" mgsw hem3-20e7")
     'MGSWHEM320E7'
-    >>> read_code("OIl-U")
+    >>> normalize_typed_code("OIl-U")
     '011V'
-    >>> read_code("ＭＧＳＷ－ＨＥＭ３－２０Ｅ７。")
+    >>> normalize_typed_code("ＭＧＳＷ－ＨＥＭ３－２０Ｅ７。")
     'MGSWHEM320E7'
     """
     kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed).upper() if sign.isascii() and sign.isalnum())

@@ -111,5 +111,5 @@ def test_long_doors_and_hours_are_not_read() -> None:
 
 
 def test_a_long_cell_of_a_list_is_a_fault() -> None:
-    sheet = spreadsheet.read(f"姓名,门牌\n王桂芳,{'3' * 2001}\n".encode())
+    sheet = spreadsheet.read_spreadsheet(f"姓名,门牌\n王桂芳,{'3' * 2001}\n".encode())
     assert "2000" in sheet.lines[0].cells[1].fault

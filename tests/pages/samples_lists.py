@@ -14,9 +14,9 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.project.imports import history, staging, undoing
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import PEOPLE, guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 from tests.pages.samples import not_a_page, page
 from tests.pages.samples_meetings import as_secretary
 from tests.pages.samples_voice import as_worker
@@ -32,7 +32,7 @@ def an_upload(text: str, kind: str = "people") -> Any:
     def arguments() -> dict[str, Any]:
         as_secretary(Client())
         owner = f"login:{Login.objects.get(username='gh-colleague').uuid}"
-        staged = staging.keep(text.encode(), kind=kind, owner=owner, name="名单.csv", now=timezone.now())
+        staged = staging.stage_upload(text.encode(), kind=kind, owner=owner, name="名单.csv", now=timezone.now())
         return {"uuid": staged.uuid}
 
     return arguments
@@ -45,27 +45,27 @@ def an_import(*, undone: bool = False) -> Any:
         uuid = an_upload("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
         now, owner = timezone.now(), Login.objects.get(username="gh-colleague")
         by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))
-        staged = staging.find(UUID(uuid), owner=by.ref, now=now)
+        staged = staging.find_staged_upload(UUID(uuid), owner=by.ref, now=now)
         assert staged
-        sheet = read(staged.data)
+        sheet = read_spreadsheet(staged.data)
         given = {"upload": UUID(uuid), "by": by, "now": now}
-        source = history.begin(kind="people", name="名单.csv", data=staged.data, **given)
+        source = history.create_import_record(kind="people", name="名单.csv", data=staged.data, **given)
         community = Place.objects.get(path="BG/GH/")
-        plan = bring_in(
-            KINDS["people"],
+        plan = import_list(
+            IMPORT_TYPES["people"],
             sheet,
-            guess(PEOPLE, sheet.head),
+            guess_column_mapping(PEOPLE, sheet.head),
             by=by,
             now=now,
             community=community,
             leave_out=True,
             source=source,
         )
-        history.finish(source)
-        staging.set_problems(uuid, plan.problems)
+        history.mark_import_done(source)
+        staging.save_upload_problems(uuid, plan.problems)
         if undone:
             Person.objects.filter(name="钱多多").update(phone="13800001234")
-            undoing.undo(source, by=by, now=now)
+            undoing.undo_whole_import(source, by=by, now=now)
         return {"uuid": source.uuid}
 
     return arguments

@@ -79,7 +79,7 @@ def a_team() -> None:
 @world
 def a_settlement() -> None:
     lines = {"BG/GH/": 90, "BG/YX/": -90}
-    row = Clearing.objects.create(lines=canon.dumps(lines), drawn_by="a", drawn_at=timezone.now())
+    row = Clearing.objects.create(lines=canon.to_canonical_json(lines), drawn_by="a", drawn_at=timezone.now())
     for place in Place.objects.filter(path__in=lines):
         row.signatures.create(place=place)
 

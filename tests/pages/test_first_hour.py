@@ -18,7 +18,7 @@ from mulin.core.access.models import Login, SecondFactor
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.project.steward import let_in
+from mulin.project.steward import create_or_reset_admin
 from tests.core.access.signing import code, sign_in
 from tests.pages.test_journey import begin, carried, send
 from tests.world import photo
@@ -116,7 +116,9 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     cache.clear()
     url = live_server.url
-    name, first = let_in(name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now())
+    name, first = create_or_reset_admin(
+        name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now()
+    )
     page = windows(live_server, "m", width=1280)
     page.goto(f"{url}/in/staff/")
     page.get_by_label("登录名").fill(name)

@@ -272,7 +272,7 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
 def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: World) -> None:
     assert "还没有数过" in page()
     settle("BG/GH/", 20)
-    nightly.ask_due(start_of_day(APRIL) + timedelta(hours=3))
+    nightly.queue_due_nightly_jobs(start_of_day(APRIL) + timedelta(hours=3))
     asked = jobs.enqueue_job(measuring.JOB, by=SYSTEM, now=NOON, key=f"{measuring.JOB}:2026-04-01")
     type(asked).objects.exclude(pk=asked.pk).delete()
     assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
@@ -323,7 +323,7 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     )
     people.grant_erasure_request(request=request, by=SYSTEM, now=later(days=31))
     probe({"BG/GH/": (10, 19)})
-    assert verifying.verify() == 0
+    assert verifying.run_register_verification() == 0
     assert "2026-03 BG/GH/:试：记下的是 10/20，重数是 10/19；那以后有人依法删除" in capsys.readouterr().out
     keep(days=3)
     keep(days=4)

@@ -26,7 +26,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
-from mulin.project.steward import let_in
+from mulin.project.steward import create_or_reset_admin
 from tests import world
 from tests.core.access.signing import sign_in
 from tests.queries import statements
@@ -142,7 +142,7 @@ def test_with_everything_off_no_page_links_into_a_practice(town: world.World, ro
 @pytest.mark.parametrize("day", ["2027-01-01", "2027-04-01", "2027-06-30", "2027-12-31", "2028-02-29"])
 def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
     now = datetime.fromisoformat(day).replace(hour=2, tzinfo=UTC)
-    let_in(name="周敏", username="steward", street_name="百果街道", code="BG", now=now)
+    create_or_reset_admin(name="周敏", username="steward", street_name="百果街道", code="BG", now=now)
     street = Place.objects.get()
     assert not state.get_feature_switches().is_on_within("care", "")
     for kind, code in (("community", "GH"), ("village", "HT")):

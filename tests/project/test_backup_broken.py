@@ -19,27 +19,29 @@ from django.utils import timezone
 
 from mulin import canon
 from mulin.project.backup import drilling, keys_file, locked, making, manifest, opening, restoring
-from mulin.project.backup.backup_folder import Rule, Shelf
-from mulin.project.backup.keys_file import Keys
-from mulin.project.backup.opening import Opened
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.project.backup.keys_file import KeysFile
+from mulin.project.backup.opening import OpenedBackup
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.restoring import Restored
+from mulin.project.backup.restoring import RestoreResult
 from tests.project.homes import settle
 
-MADE = list[making.Made]()
+MADE = list[making.BackupResult]()
 IDENTITY = pyrage.x25519.Identity.generate()
 
 
 @pytest.fixture
-def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> making.Made:
+def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> making.BackupResult:
     """A set and its keys, made once and copied for each test; the second is sealed."""
     if not MADE:
         settle()
-        shelf = Shelf(tmp_path_factory.mktemp("made"))
+        shelf = BackupFolder(tmp_path_factory.mktemp("made"))
         now = timezone.now()
-        MADE.append(making.make(shelf, Rule(), now=now))
+        MADE.append(making.create_backup_set(shelf, BackupRetention(), now=now))
         sealed = str(IDENTITY.to_public())
-        MADE.append(making.make(shelf, Rule(), now=now + timedelta(seconds=1), recipient=sealed))
+        MADE.append(
+            making.create_backup_set(shelf, BackupRetention(), now=now + timedelta(seconds=1), recipient=sealed)
+        )
     shutil.copytree(MADE[0].keys.parent.parent, tmp_path / "shelf")
     return replace(
         MADE[0],
@@ -48,7 +50,7 @@ def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_p
     )
 
 
-def open_it(source: Path, tmp_path: Path, identity: Path | None = None) -> Opened:
+def open_it(source: Path, tmp_path: Path, identity: Path | None = None) -> OpenedBackup:
     scratch = tmp_path / "scratch"
     scratch.mkdir(exist_ok=True)
     with opening.opened(source, identity, scratch) as found:
@@ -80,7 +82,7 @@ def part(folder: Path, name: str) -> Path:
     ("harm", "sentence"), [(cut, "后面缺了"), (flip, "被改动过"), (Path.unlink, "少了")], ids=["cut", "flip", "gone"]
 )
 def test_a_harmed_part_is_named(
-    made: making.Made, tmp_path: Path, name: str, harm: Callable[[Path], object], sentence: str
+    made: making.BackupResult, tmp_path: Path, name: str, harm: Callable[[Path], object], sentence: str
 ) -> None:
     path = part(made.folder, name)
     harm(path)
@@ -92,38 +94,43 @@ def test_a_harmed_part_is_named(
 
 @pytest.mark.parametrize("harm", [cut, flip, Path.unlink])
 def test_a_harmed_photo_is_left_out_and_fails_the_drill(
-    made: making.Made, tmp_path: Path, harm: Callable[[Path], object]
+    made: making.BackupResult, tmp_path: Path, harm: Callable[[Path], object]
 ) -> None:
     path = part(made.folder / "files", "")
     harm(path)
     found = open_it(made.folder, tmp_path)
     assert found.files == []
     assert path.name in found.damaged[0]
-    assert path.name in drilling.drill(Shelf(tmp_path / "shelf"), now=timezone.now(), name=made.folder.name).wrong[0]
+    assert (
+        path.name
+        in drilling.run_restore_drill(
+            BackupFolder(tmp_path / "shelf"), now=timezone.now(), name=made.folder.name
+        ).wrong[0]
+    )
 
 
 def test_a_sealed_text_opens_only_unchanged_and_in_its_place() -> None:
     own = {"key": b"k" * 32, "salt": b"s" * 16, "name": UUID(int=7)}
-    data = locked.lock(b"words", **own)
-    assert locked.unlock(data, **own) == b"words"
+    data = locked.encrypt_sealed_text(b"words", **own)
+    assert locked.decrypt_sealed_text(data, **own) == b"words"
     for other in ({"key": b"x" * 32}, {"salt": b"x" * 16}, {"name": UUID(int=8)}):
         with pytest.raises(Unusable):
-            locked.unlock(data, **own | other)
+            locked.decrypt_sealed_text(data, **own | other)
     for at in range(len(data)):
         for changed in (data[:at], data[:at] + bytes([data[at] ^ 1]) + data[at + 1 :]):
             with pytest.raises(Unusable):
-                locked.unlock(changed, **own)
+                locked.decrypt_sealed_text(changed, **own)
 
 
 def write_manifest(folder: Path, **changes: object) -> None:
     body = json.loads((folder / "manifest.json").read_bytes())
     body.pop("seal")
     body |= changes
-    seal = hashlib.sha256(canon.dumps(body).encode()).hexdigest()
-    (folder / "manifest.json").write_text(canon.dumps({**body, "seal": seal}))
+    seal = hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()
+    (folder / "manifest.json").write_text(canon.to_canonical_json({**body, "seal": seal}))
 
 
-def test_a_manifest_that_was_touched_is_refused(made: making.Made, tmp_path: Path) -> None:
+def test_a_manifest_that_was_touched_is_refused(made: making.BackupResult, tmp_path: Path) -> None:
     path = made.folder / "manifest.json"
     whole = path.read_text()
     for text in (whole.replace('"files":1', '"files":2'), whole[:-20], "[]", "", "null", '{"app":"mulin","format":1}'):
@@ -134,7 +141,7 @@ def test_a_manifest_that_was_touched_is_refused(made: making.Made, tmp_path: Pat
         both(error)
 
 
-def test_foreign_and_newer_sets_are_refused(made: making.Made, tmp_path: Path) -> None:
+def test_foreign_and_newer_sets_are_refused(made: making.BackupResult, tmp_path: Path) -> None:
     write_manifest(made.folder, app="other")
     with pytest.raises(Unusable, match="不是睦邻的备份") as error:
         open_it(made.folder, tmp_path)
@@ -145,23 +152,23 @@ def test_foreign_and_newer_sets_are_refused(made: making.Made, tmp_path: Path) -
     both(error)
 
 
-def keys_of(path: Path, tmp_path: Path, identity: pyrage.x25519.Identity | None = None) -> Keys:
+def keys_of(path: Path, tmp_path: Path, identity: pyrage.x25519.Identity | None = None) -> KeysFile:
     with (tmp_path / "plain").open("w+b") as out:
-        return keys_file.read(path, identity, out)
+        return keys_file.read_keys_file(path, identity, out)
 
 
-def refused(found: Opened, keys: Keys) -> Restored:
-    return restoring.restore(found, keys, now=timezone.now(), step=lambda _text: None)
+def refused(found: OpenedBackup, keys: KeysFile) -> RestoreResult:
+    return restoring.restore_backup_set(found, keys, now=timezone.now(), step=lambda _text: None)
 
 
-def test_a_set_with_migrations_nobody_here_knows_is_newer(made: making.Made, tmp_path: Path) -> None:
+def test_a_set_with_migrations_nobody_here_knows_is_newer(made: making.BackupResult, tmp_path: Path) -> None:
     write_manifest(made.folder, migrations=[*made.manifest.migrations, ["voice", "0999_from_the_future"]])
     with pytest.raises(Unusable, match=r"voice\.0999_from_the_future.*先升级") as error:
         refused(open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path))
     both(error)
 
 
-def test_another_kind_of_database_is_named(made: making.Made, tmp_path: Path) -> None:
+def test_another_kind_of_database_is_named(made: making.BackupResult, tmp_path: Path) -> None:
     other = "sqlite" if made.manifest.engine == "postgresql" else "postgresql"
     write_manifest(made.folder, engine=other)
     with pytest.raises(Unusable, match="mulin move") as error:
@@ -169,7 +176,7 @@ def test_another_kind_of_database_is_named(made: making.Made, tmp_path: Path) ->
     both(error)
 
 
-def test_keys_that_do_not_belong_to_the_set_are_refused(made: making.Made, tmp_path: Path) -> None:
+def test_keys_that_do_not_belong_to_the_set_are_refused(made: making.BackupResult, tmp_path: Path) -> None:
     found, keys = open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path)
     assert len(keys.keys) == found.manifest.counts["records_sealed"]
     restoring.fit(found, keys)
@@ -183,7 +190,7 @@ def test_keys_that_do_not_belong_to_the_set_are_refused(made: making.Made, tmp_p
         both(error)
 
 
-def test_a_keys_file_that_is_cut_or_touched_is_refused(made: making.Made, tmp_path: Path) -> None:
+def test_a_keys_file_that_is_cut_or_touched_is_refused(made: making.BackupResult, tmp_path: Path) -> None:
     whole = made.keys.read_bytes()
     for data in (whole[:-7], whole[: len(whole) // 2], b"", b"no gzip", whole[:-1] + bytes([whole[-1] ^ 1])):
         made.keys.write_bytes(data)
@@ -194,7 +201,7 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: making.Made, tmp_pa
         keys_of(tmp_path / "nothing", tmp_path)
 
 
-def test_sealed_sets_want_their_own_identity(made: making.Made, tmp_path: Path) -> None:
+def test_sealed_sets_want_their_own_identity(made: making.BackupResult, tmp_path: Path) -> None:
     sealed = made.folder.parent / MADE[1].folder.name
     own, other, none = tmp_path / "own", tmp_path / "other", tmp_path / "none"
     own.write_text(f"# mine\n{IDENTITY}\n")
@@ -221,18 +228,20 @@ def test_sealed_sets_want_their_own_identity(made: making.Made, tmp_path: Path) 
 
 def test_a_recipient_that_is_none_is_refused(transactional_db: None, tmp_path: Path) -> None:
     with pytest.raises(Unusable, match="age 公钥") as error:
-        making.make(Shelf(tmp_path), Rule(), now=timezone.now(), recipient="age1nonsense")
+        making.create_backup_set(
+            BackupFolder(tmp_path), BackupRetention(), now=timezone.now(), recipient="age1nonsense"
+        )
     both(error)
 
 
-def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(made: making.Made, tmp_path: Path) -> None:
+def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(made: making.BackupResult, tmp_path: Path) -> None:
     packed = tmp_path / "set.tar"
     with tarfile.open(packed, "w") as archive:
         archive.add(made.folder, made.folder.name)
     scratch = tmp_path / "fine"
     scratch.mkdir()
     with opening.opened(packed, None, scratch) as found:
-        assert found.manifest == manifest.read(made.folder)
+        assert found.manifest == manifest.read_manifest(made.folder)
     (tmp_path / "cut.tar").write_bytes(packed.read_bytes()[: packed.stat().st_size // 2])
     (tmp_path / "text.tar").write_text("no archive")
     with tarfile.open(tmp_path / "out.tar", "w") as archive:
@@ -250,7 +259,7 @@ def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(made: makin
     assert not (tmp_path / "out").exists()
 
 
-def test_a_file_name_that_leads_out_of_the_set_is_refused(made: making.Made, tmp_path: Path) -> None:
+def test_a_file_name_that_leads_out_of_the_set_is_refused(made: making.BackupResult, tmp_path: Path) -> None:
     (tmp_path / "shelf" / "outside").write_bytes(b"x")
     listed = made.folder / "files.jsonl"
     listed.write_text(json.dumps(["../../../outside", 1, hashlib.sha256(b"x").hexdigest()]) + "\n")

@@ -13,7 +13,7 @@ from mulin.apps.voice.actions import intake
 from mulin.core.people.models import Person
 from mulin.core.records import attachments
 from mulin.project.backup import copies, making, manifest, opening, restoring, status
-from mulin.project.backup.backup_folder import Rule, Shelf
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.backup.refusals import Unusable
 from mulin.project.cli import main
 from tests.project.homes import Town, new_home, settle
@@ -27,17 +27,17 @@ def town(transactional_db: None) -> Town:
 
 
 @pytest.fixture
-def shelf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Shelf:
+def shelf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BackupFolder:
     for name, folder in (("DIR", "backups"), ("COPY_DIR", "copy"), ("KEYS_DIR", "safe")):
         (tmp_path / folder).mkdir()
         monkeypatch.setenv(f"MULIN_BACKUP_{name}", str(tmp_path / folder))
-    return Shelf(tmp_path / "backups")
+    return BackupFolder(tmp_path / "backups")
 
 
-def night(shelf: Shelf, days: int) -> making.Made:
+def night(shelf: BackupFolder, days: int) -> making.BackupResult:
     now = timezone.now() + days * DAY
-    made = making.make(shelf, Rule(), now=now)
-    copies.send(made, status.plan(), now=now)
+    made = making.create_backup_set(shelf, BackupRetention(), now=now)
+    copies.copy_backup_to_mirrors(made, status.read_backup_settings(), now=now)
     return made
 
 
@@ -50,25 +50,27 @@ def chosen(root: Path, keys: Path | None = None) -> tuple[str, int]:
 
 
 @pytest.mark.parametrize("days", [(0, 30, 1, 2), (0, -400, 1)])
-def test_the_last_state_is_taken_even_without_a_new_entry(town: Town, shelf: Shelf, tmp_path: Path, days) -> None:
+def test_the_last_state_is_taken_even_without_a_new_entry(
+    town: Town, shelf: BackupFolder, tmp_path: Path, days
+) -> None:
     for day in days:
         Person.objects.update(birth_year=1950 + day % 7)
         made = night(shelf, day)
         wanted = made.folder.name, made.manifest.sequence
         assert chosen(shelf.root) == chosen(tmp_path / "copy", tmp_path / "safe") == wanted
-        assert status.last_backup().name == made.folder.name
+        assert status.find_latest_backup().name == made.folder.name
     assert shelf.list_keys_files()[-1] == made.keys, "keys dated ahead would keep erased texts readable"
 
 
-def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: Shelf) -> None:
+def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFolder) -> None:
     first = night(shelf, 0)
-    manifest.close(first.folder, replace(first.manifest, heads={"register": [10**6, ""]}))
+    manifest.write_manifest(first.folder, replace(first.manifest, heads={"register": [10**6, ""]}))
     second = night(shelf, 100)
     assert shelf.list_complete_sets() == [second.folder, first.folder]
-    assert status.last_backup().overtaken_by == first.folder.name
+    assert status.find_latest_backup().overtaken_by == first.folder.name
 
 
-def test_nothing_older_is_taken_silently(town: Town, shelf: Shelf) -> None:
+def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> None:
     first, second = night(shelf, 0), night(shelf, 1)
     second.keys.write_bytes(b"cut")
     with pytest.raises(Unusable, match=second.keys.name):
@@ -79,7 +81,7 @@ def test_nothing_older_is_taken_silently(town: Town, shelf: Shelf) -> None:
 
 
 def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
-    town: Town, shelf: Shelf, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     night(shelf, 30)
     world = town.world
@@ -90,7 +92,7 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     (attachments.get_media_folder() / town.photo.path).unlink()
     assert main(["backup"]) == 0
     assert town.photo.path in capsys.readouterr().out
-    assert status.last_backup().missing == 1
+    assert status.find_latest_backup().missing == 1
     with new_home(tmp_path / "new") as home:
         home.folder.mkdir()
         (home.folder / "mulin.sqlite3").touch()  # as `mulin check` leaves it on a new machine
@@ -101,28 +103,30 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
         assert "最后一句" in home.ask("from mulin.core.records.models import Sealed; print(*Sealed.objects.values())")
 
 
-def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: Shelf, tmp_path: Path) -> None:
+def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
     made = [night(shelf, day) for day in (0, 100, 105)]
-    copy, safe = Shelf(tmp_path / "copy"), Shelf(tmp_path / "safe")
+    copy, safe = BackupFolder(tmp_path / "copy"), BackupFolder(tmp_path / "safe")
     assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in made[1:]]
     assert [one.name for one in safe.list_keys_files()] == [made[2].keys.name]
     assert copy.list_keys_files() == safe.list_complete_sets() == []
     assert len({(one / "files" / town.photo.path).stat().st_ino for one in copy.list_complete_sets()}) == 1
 
 
-def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(town: Town, shelf: Shelf, tmp_path: Path) -> None:
+def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
+    town: Town, shelf: BackupFolder, tmp_path: Path
+) -> None:
     (tmp_path / "safe").rmdir()
     with pytest.raises(Unusable, match="mounted"):
         night(shelf, 0)
-    [copy] = Shelf(tmp_path / "copy").list_complete_sets()
-    assert not status.copied(status.plan(), copy.name)
+    [copy] = BackupFolder(tmp_path / "copy").list_complete_sets()
+    assert not status.is_set_mirrored(status.read_backup_settings(), copy.name)
     assert not (tmp_path / "safe").exists()
 
 
-def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: Shelf, tmp_path: Path) -> None:
+def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
     made = night(shelf, 0)
-    [theirs] = Shelf(tmp_path / "copy").list_complete_sets()
-    manifest.close(theirs, replace(made.manifest, first="another"))
+    [theirs] = BackupFolder(tmp_path / "copy").list_complete_sets()
+    manifest.write_manifest(theirs, replace(made.manifest, first="another"))
     with pytest.raises(Unusable, match="another installation"):
         night(shelf, 100)
     assert theirs.exists()

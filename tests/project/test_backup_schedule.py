@@ -17,7 +17,7 @@ from mulin.core.jobs import running
 from mulin.core.jobs.models import Job, State
 from mulin.project import nightly
 from mulin.project.backup import schedule, status
-from mulin.project.backup.backup_folder import Shelf
+from mulin.project.backup.backup_folder import BackupFolder
 from tests.project.homes import settle
 
 NIGHT = datetime(2026, 3, 3, 2, 1, tzinfo=ZoneInfo("Asia/Shanghai"))
@@ -32,14 +32,14 @@ def switched(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest
 
 def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.MonkeyPatch, db: None) -> None:
     switched.setenv("MULIN_BACKUP", "off")
-    schedule.register()
+    schedule.register_backup_jobs()
     assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_schedule())
     switched.setenv("MULIN_BACKUP", "on")
-    schedule.register()
-    schedule.register()
+    schedule.register_backup_jobs()
+    schedule.register_backup_jobs()
     assert [kind for _hour, kind in nightly.list_schedule()].count(schedule.DRILL) == 1
     for _ in range(2):
-        nightly.ask_due(NIGHT)
+        nightly.queue_due_nightly_jobs(NIGHT)
     assert Job.objects.filter(kind=schedule.BACKUP).count() == 1
     assert not Job.objects.filter(kind=schedule.DRILL).exists(), "half past three"
 
@@ -52,10 +52,10 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
     assert running.run_next_job(timezone.now)
     job.refresh_from_db()
     assert job.state == State.DONE
-    last = status.last_backup()
+    last = status.find_latest_backup()
     assert last is not None
     assert json.loads(job.told)["files"] == last.files == 1
-    assert Shelf(tmp_path / "backups").list_complete_sets()
+    assert BackupFolder(tmp_path / "backups").list_complete_sets()
 
 
 def test_a_setting_nobody_can_read_is_the_jobs_failure(
@@ -66,4 +66,4 @@ def test_a_setting_nobody_can_read_is_the_jobs_failure(
     running.run_next_job(timezone.now)
     job.refresh_from_db()
     assert "MULIN_BACKUP_RECIPIENT" in job.failure
-    assert not Shelf(tmp_path / "backups").list_complete_sets()
+    assert not BackupFolder(tmp_path / "backups").list_complete_sets()

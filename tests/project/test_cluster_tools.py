@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from mulin.project.checking.environment import KNOWN
-from mulin.project.settings import database
-from mulin.project.storage_settings import read_storage
+from mulin.project.checking.environment import KNOWN_VARIABLES
+from mulin.project.settings import build_database_settings
+from mulin.project.storage_settings import build_storage_settings
 from tools.cluster import config, streets
 from tools.cluster.config import Cluster, ClusterError
 from tools.cluster.counting import Receipt, Stored, count
@@ -85,13 +85,13 @@ def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no
         streets.write_settings(cluster, server, street)
         found.append(streets.build_environment(server, street))
     first, second, district = found
-    assert {name for name in first if name.startswith("MULIN_")} <= KNOWN
+    assert {name for name in first if name.startswith("MULIN_")} <= KNOWN_VARIABLES
     for name in ("MULIN_SECRET_KEY", "DATABASE_URL", "MULIN_MIGRATE_URL", "MULIN_S3_PREFIX"):
         assert first[name] == second[name] != district[name]
-    entry = database(first["DATABASE_URL"])
+    entry = build_database_settings(first["DATABASE_URL"])
     assert (entry["HOST"], entry["USER"]) == ("10.0.0.1,10.0.0.2", "street_baiguo_app")
     assert entry["OPTIONS"]["target_session_attrs"] == "read-write"
-    store = read_storage(first)["OPTIONS"]
+    store = build_storage_settings(first)["OPTIONS"]
     assert (store["location"], store["secret_key"]) == ("baiguo/files", "a$b")
     assert (first["MULIN_HTTPS"], first["MULIN_DISTRICT"], district["MULIN_DISTRICT"]) == ("1", "0", "1")
     assert cluster.servers[0].path("/etc/systemd/system/mulin@qu.service.d/outbound.conf").exists()

@@ -14,7 +14,7 @@ from django.db import connection
 from django.utils import timezone
 
 from mulin.project.backup import making
-from mulin.project.backup.backup_folder import Rule, Shelf
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from tests import migrated
 from tests.cluster import empty_database
 from tests.project.homes import SAID, SECOND, Home, new_home, settle
@@ -80,8 +80,8 @@ def cut_off(home: Home, where: tuple[str, str, str], *words: str) -> None:
 def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None:
     """Cut a restore off at each place in turn, then let one run through."""
     town = settle()
-    shelf = Shelf(tmp_path / "backups")
-    made = making.make(shelf, Rule(), now=timezone.now())
+    shelf = BackupFolder(tmp_path / "backups")
+    made = making.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
         words = ("restore", str(shelf.root), "--to-home", str(home.folder))
@@ -133,8 +133,8 @@ def without_room(here: Home, *words: str) -> None:
 @pytest.mark.django_db(transaction=True)
 def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> None:
     settle()
-    shelf = Shelf(tmp_path / "backups")
-    making.make(shelf, Rule(), now=timezone.now())
+    shelf = BackupFolder(tmp_path / "backups")
+    making.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
         without_room(home, "restore", str(shelf.root), "--to-home", str(home.folder))

@@ -11,9 +11,9 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db import ConnectionHandler, OperationalError
 from psycopg.conninfo import conninfo_to_dict
 
-from mulin.project.backup.snapshot import tool, where
+from mulin.project.backup.snapshot import build_connection_args, locate_postgres_tool
 from mulin.project.moving import schemas
-from mulin.project.settings import database
+from mulin.project.settings import build_database_settings
 
 
 @pytest.mark.parametrize(
@@ -29,27 +29,27 @@ from mulin.project.settings import database
     ],
 )
 def test_hosts_and_ports_are_read(rest: str, host: str, port: str) -> None:
-    entry = database(f"postgresql://app:p%23w@d@{rest}")
+    entry = build_database_settings(f"postgresql://app:p%23w@d@{rest}")
     assert [entry[key] for key in ("HOST", "PORT", "NAME", "USER", "PASSWORD")] == [host, port, "mulin", "app", "p#w@d"]
 
 
 def test_only_a_list_of_hosts_asks_for_the_primary_by_default() -> None:
     rests = ("db/m", "db1,db2/m", "db1,db2/m?target_session_attrs=primary")
-    asked = [database(f"postgresql://{rest}")["OPTIONS"].get("target_session_attrs") for rest in rests]
+    asked = [build_database_settings(f"postgresql://{rest}")["OPTIONS"].get("target_session_attrs") for rest in rests]
     assert asked == [None, "read-write", "primary"]
 
 
 def test_options_reach_django_and_the_backup_tools_but_the_password_is_in_no_command_line() -> None:
     query = "schema=a&sslmode=verify-full&sslrootcert=/my%20ca.pem&connect_timeout=3&options=-c%20work_mem%3D8MB"
-    entry = database(f"postgresql://app@db/mulin?{query}&password=hush")
-    for_tools = conninfo_to_dict(where(entry)[0].removeprefix("--dbname="))
+    entry = build_database_settings(f"postgresql://app@db/mulin?{query}&password=hush")
+    for_tools = conninfo_to_dict(build_connection_args(entry)[0].removeprefix("--dbname="))
     for options in (entry["OPTIONS"], for_tools):
         assert (
             options.items() >= {"sslmode": "verify-full", "sslrootcert": "/my ca.pem", "connect_timeout": "3"}.items()
         )
         assert options["options"].endswith("-c search_path=a -c work_mem=8MB")
-    assert (entry["PASSWORD"], schemas.of(entry)) == ("hush", "a")
-    assert "hush" not in " ".join(where(entry))
+    assert (entry["PASSWORD"], schemas.get_configured_schema(entry)) == ("hush", "a")
+    assert "hush" not in " ".join(build_connection_args(entry))
 
 
 @pytest.mark.parametrize(
@@ -64,13 +64,13 @@ def test_options_reach_django_and_the_backup_tools_but_the_password_is_in_no_com
 )
 def test_an_unusable_option_is_refused_by_name(query: str, named: str) -> None:
     with pytest.raises(ImproperlyConfigured, match=named) as refusal:
-        database(f"postgresql://app:hush@db/mulin?{query}")
+        build_database_settings(f"postgresql://app:hush@db/mulin?{query}")
     assert "hush" not in str(refusal.value)
 
 
 def test_a_piece_of_a_password_is_not_named_as_an_option() -> None:
     with pytest.raises(ImproperlyConfigured) as refusal:
-        database("postgresql://app:12/x?hush=1@db/mulin")
+        build_database_settings("postgresql://app:12/x?hush=1@db/mulin")
     assert "hush" not in str(refusal.value)
 
 
@@ -80,10 +80,16 @@ def test_a_piece_of_a_password_is_not_named_as_an_option() -> None:
 def test_django_and_pg_dump_try_each_host_and_obey_the_options(
     postgres_url: str, tmp_path: Path, wanted: str, *, connects: bool
 ) -> None:
-    hosts = quote(f"{tmp_path},{database(postgres_url)['HOST']}", safe="")  # no server listens in the first folder
+    hosts = quote(
+        f"{tmp_path},{build_database_settings(postgres_url)['HOST']}", safe=""
+    )  # no server listens in the first folder
     joint = "&" if "?" in postgres_url else "?"
-    entry = database(f"{postgres_url}{joint}host={hosts}&target_session_attrs={wanted}")
-    dump = subprocess.run([tool("pg_dump"), "--schema-only", *where(entry)], capture_output=True, check=False)
+    entry = build_database_settings(f"{postgres_url}{joint}host={hosts}&target_session_attrs={wanted}")
+    dump = subprocess.run(
+        [locate_postgres_tool("pg_dump"), "--schema-only", *build_connection_args(entry)],
+        capture_output=True,
+        check=False,
+    )
     assert (dump.returncode == 0) is connects
     connection = ConnectionHandler({"default": entry})["default"]
     if connects:

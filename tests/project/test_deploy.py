@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from mulin.project.checking.environment import KNOWN
+from mulin.project.checking.environment import KNOWN_VARIABLES
 from mulin.project.cli import parser
 
 DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
@@ -72,7 +72,7 @@ def test_no_file_names_a_variable_that_nobody_reads() -> None:
     files = filter(Path.is_file, DEPLOY.rglob("*"))
     named = {name for path in files for name in VARIABLE.findall(path.read_text(encoding="utf-8"))}
     assert named >= {"MULIN_SECRET_KEY", "MULIN_HOSTS", "MULIN_MIGRATE_URL", "MULIN_BACKUP_DIR"}
-    assert named - KNOWN == set()
+    assert named - KNOWN_VARIABLES == set()
 
 
 def test_the_proxy_writes_no_access_log() -> None:

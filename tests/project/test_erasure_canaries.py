@@ -131,7 +131,9 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
     _signs_in(her)
     with access.log_access(subjects=[her.uuid], field="phone", purpose=number, by=town.worker, now=now):
         pass
-    staging.keep(f"姓名,备注\n{NAME},门牌名单丙子狗\n".encode(), kind="people", owner="x", name="a.csv", now=now)
+    staging.stage_upload(
+        f"姓名,备注\n{NAME},门牌名单丙子狗\n".encode(), kind="people", owner="x", name="a.csv", now=now
+    )
     wrong = people.create_data_request(
         person=her,
         kind="correction",

@@ -34,8 +34,8 @@ pytestmark = pytest.mark.once
     ],
 )
 def test_hosts_as_typed_admit_the_browser_and_nobody_else(typed: str, header: str) -> None:
-    assert validate_host(split_domain_port(header)[0], addresses.hosts(typed))
-    assert not validate_host("other.example", addresses.hosts(typed))
+    assert validate_host(split_domain_port(header)[0], addresses.parse_allowed_hosts(typed))
+    assert not validate_host("other.example", addresses.parse_allowed_hosts(typed))
 
 
 @pytest.mark.parametrize(
@@ -48,19 +48,19 @@ def test_hosts_as_typed_admit_the_browser_and_nobody_else(typed: str, header: st
     ],
 )
 def test_the_first_steward_is_sent_to_the_address_that_people_type(typed: str, origin: str) -> None:
-    assert addresses.origin(typed, https=origin.startswith("https")) == origin
+    assert addresses.build_site_origin(typed, https=origin.startswith("https")) == origin
 
 
 @pytest.mark.parametrize("typed", ["https://", "a..b", "[x"])
 def test_what_is_no_host_is_named(typed: str) -> None:
     with pytest.raises(ImproperlyConfigured, match="MULIN_HOSTS"):
-        addresses.hosts(typed)
+        addresses.parse_allowed_hosts(typed)
 
 
 @pytest.mark.parametrize("password", ["hush#x", "hush/x", "12/hush", "12?hush", "[hush", "hush／x"])
 def test_a_password_that_breaks_the_address_is_not_quoted(password: str) -> None:
     with pytest.raises(ImproperlyConfigured) as refusal:
-        addresses.database_url(f"postgresql://app:{password}@db.invalid/mulin")
+        addresses.parse_database_url(f"postgresql://app:{password}@db.invalid/mulin")
     assert "hush" not in str(refusal.value)
 
 
@@ -82,7 +82,7 @@ def test_a_stray_argument_is_quoted_without_its_password(capsys: pytest.CaptureF
     ],
 )
 def test_every_fault_ends_in_a_sentence(fault, status: int, words: str, monkeypatch, capsys) -> None:
-    monkeypatch.setattr(migrating, "run", Mock(side_effect=fault))
+    monkeypatch.setattr(migrating, "run_migrate_command", Mock(side_effect=fault))
     assert main(["migrate"]) == status
     said = capsys.readouterr().err
     assert words in said

@@ -15,7 +15,7 @@ from gunicorn.config import Config
 
 from mulin.portal import frame
 from mulin.project.log_format import JsonFormatter
-from mulin.project.logs import GunicornLogger, kind_of
+from mulin.project.logs import GunicornLogger, classify_visitor
 
 CANARY = "王桂芳13800001234"
 
@@ -113,7 +113,7 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
 def test_the_log_does_not_find_out_who_asked(rf: RequestFactory) -> None:
     request = rf.get("/")
     request.viewer = SimpleLazyObject(lambda: pytest.fail("asked"))  # type: ignore[attr-defined]
-    assert kind_of(request) == ""
+    assert classify_visitor(request) == ""
 
 
 @pytest.mark.django_db

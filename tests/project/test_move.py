@@ -11,7 +11,7 @@ import psycopg
 import pytest
 
 from mulin.project.moving import copying, schemas
-from mulin.project.moving.target import with_schema
+from mulin.project.moving.target import replace_url_schema
 from tests import migrated
 from tests.cluster import empty_database
 from tests.project.homes import SAID, Home
@@ -133,7 +133,7 @@ def moved(source: Home, database: str) -> Home:
     source.ask(move(database, "street_a"))  # verifies the target
     assert listing(database) == {"street_a"}
     assert (source.folder / "mulin.sqlite3").read_bytes() == before
-    return Home(source.folder, with_schema(database, "street_a"))
+    return Home(source.folder, replace_url_schema(database, "street_a"))
 
 
 @pytest.mark.parametrize("tables", ["ready-made", pytest.param("migrated", marks=pytest.mark.soak)])
@@ -169,10 +169,10 @@ def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tm
 
 def test_a_changed_value_is_a_difference() -> None:
     rows = [(1, "甲", None), (2, "乙", b"\x00")]
-    count, sha = copying.digest(rows)
+    count, sha = copying.hash_table_rows(rows)
     assert count == 2
     for other in ([(1, "甲", None), (2, "乙", b"\x01")], rows[::-1], rows[:1], [(1, "甲 ", None), rows[1]]):
-        assert copying.digest(other) != (count, sha)
+        assert copying.hash_table_rows(other) != (count, sha)
 
 
 @pytest.mark.parametrize(
@@ -180,4 +180,4 @@ def test_a_changed_value_is_a_difference() -> None:
 )
 def test_a_schema_name_that_would_need_quoting_is_refused(name: str) -> None:
     with pytest.raises(schemas.BadSchema):
-        schemas.check(name)
+        schemas.validate_schema_name(name)

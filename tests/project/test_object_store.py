@@ -21,9 +21,9 @@ from mulin.core.people.erasing import erase_person
 from mulin.core.records import attachments, file_checks
 from mulin.core.records.models import Attachment
 from mulin.project.backup import drilling, making
-from mulin.project.backup.backup_folder import Rule, Shelf
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.imports import staging
-from mulin.project.moving.files import move_files
+from mulin.project.moving.files import move_stored_files
 from mulin.project.moving.target import NotMoved
 from mulin.project.serving import presence
 from tests.object_store import make_bucket, start_store, take_away, use
@@ -93,7 +93,7 @@ def test_an_erased_photo_leaves_the_store(town: Town) -> None:
 
 
 def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Town, store: dict[str, str]) -> None:
-    staging.keep("姓名\n李志强\n".encode(), kind="people", owner="a", name="名单.csv", now=timezone.now())
+    staging.stage_upload("姓名\n李志强\n".encode(), kind="people", owner="a", name="名单.csv", now=timezone.now())
     with take_away(store):
         attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
         erase_person(person=town.world.li, by=town.world.worker, now=timezone.now())
@@ -105,14 +105,14 @@ def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Tow
 def test_a_staged_list_is_encrypted_and_goes_with_a_person_in_it_or_after_a_day(town: Town) -> None:
     now = timezone.now()
     his, other = (
-        staging.keep(f"姓名\n{name}\n".encode(), kind="people", owner="a", name="名单.csv", now=now)
+        staging.stage_upload(f"姓名\n{name}\n".encode(), kind="people", owner="a", name="名单.csv", now=now)
         for name in ("李志强", "别人")
     )
     assert "李志强".encode() not in (storage.read_file(f"imports/{his.uuid}.data") or "李志强".encode())
     assert his.data.decode() == "姓名\n李志强\n"
     erase_person(person=town.world.li, by=town.world.worker, now=now)
-    assert set(staging.load_all()) == {other.uuid}
-    assert staging.sweep(now=now + timedelta(days=1)) == 1
+    assert set(staging.load_all_uploads()) == {other.uuid}
+    assert staging.delete_expired_uploads(now=now + timedelta(days=1)) == 1
     assert list_names() == [town.photo.path]
 
 
@@ -142,24 +142,26 @@ def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path
     assert list(file_checks.verify_attachment_files()) == []
     storage.delete_file(town.photo.path)
     assert [town.photo.path in str(one) for one in file_checks.verify_attachment_files()] == [True]
-    assert making.make(Shelf(tmp_path), Rule(), now=timezone.now()).manifest.missing == [town.photo.path]
+    assert making.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now()).manifest.missing == [
+        town.photo.path
+    ]
 
 
 def test_no_backup_is_made_without_the_store(town: Town, store: dict[str, str], tmp_path: Path) -> None:
     with take_away(store), pytest.raises(storage.StorageUnavailable):
-        making.make(Shelf(tmp_path), Rule(), now=timezone.now())
-    assert Shelf(tmp_path).list_complete_sets() == []
+        making.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now())
+    assert BackupFolder(tmp_path).list_complete_sets() == []
 
 
 def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since(
     town: Town, store: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    shelf, now = Shelf(tmp_path / "backups"), timezone.now()
+    shelf, now = BackupFolder(tmp_path / "backups"), timezone.now()
     stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
-    old = making.make(shelf, Rule(), now=now - timedelta(hours=1))
+    old = making.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
     assert (old.manifest.files, old.manifest.missing) == (2, [])
     attachments.delete_attachment(town.photo, by=town.world.worker, now=now)
-    new = making.make(shelf, Rule(), now=timezone.now())
+    new = making.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     with new_home(tmp_path / "new") as home:
         words = ("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
         home.extra = store
@@ -173,7 +175,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         assert list(file_checks.verify_attachment_files()) == []
     for name, value in store.items():
         monkeypatch.setenv(name, value)
-    assert drilling.drill(shelf, now=timezone.now()).wrong == ()
+    assert drilling.run_restore_drill(shelf, now=timezone.now()).wrong == ()
     assert list_names() == [stays.path], "the drill leaves the living store alone"
 
 
@@ -182,33 +184,33 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
         town = settle()
         stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
         with pytest.raises(NotMoved, match="No object store is set"):
-            move_files(into_store=True, progress=print)
-    assert "names files that are not in" in presence.check_storage()
-    assert move_files(into_store=True, progress=print)[0] == 2
-    assert (presence.check_storage(), list(file_checks.verify_attachment_files())) == ("", [])
+            move_stored_files(into_store=True, progress=print)
+    assert "names files that are not in" in presence.check_storage_matches_database()
+    assert move_stored_files(into_store=True, progress=print)[0] == 2
+    assert (presence.check_storage_matches_database(), list(file_checks.verify_attachment_files())) == ("", [])
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
-    assert move_files(into_store=True, progress=print)[0] == 1
+    assert move_stored_files(into_store=True, progress=print)[0] == 1
     assert list_names() == [stays.path]
     newer = attachments.create_attachment(stays.thread, photo("teal"), role="photo", now=timezone.now())
-    assert move_files(into_store=False, progress=print)[0] == 2
+    assert move_stored_files(into_store=False, progress=print)[0] == 2
     with use({}):
         assert set(list_names()) == {stays.path, newer.path}
 
 
 def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
     storage.save_file(presence.OWNER, b"0" * 64)
-    assert "files of another street" in presence.check_storage()
+    assert "files of another street" in presence.check_storage_matches_database()
     with pytest.raises(NotMoved, match="files of another street"):
-        move_files(into_store=True, progress=print)
+        move_stored_files(into_store=True, progress=print)
 
 
 @pytest.mark.postgresql
 def test_a_second_server_joins_only_through_the_same_store(town: Town, store: dict[str, str]) -> None:
     try:
-        assert presence.Presence().join() == ""
-        assert presence.find_conflict() == ""
+        assert presence.WorkerPresence().join() == ""
+        assert presence.find_server_conflict() == ""
         for other in ({}, store | {"MULIN_S3_PREFIX": "b"}):
             with use(other):
-                assert "does not share the files" in presence.Presence().join()
+                assert "does not share the files" in presence.WorkerPresence().join()
     finally:
         connection.close()

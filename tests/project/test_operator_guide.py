@@ -12,7 +12,7 @@ from django.test import Client
 from mulin.core.csv_export import build_csv
 from mulin.core.places.models import Place
 from mulin.project import cli
-from mulin.project.checking.environment import KNOWN
+from mulin.project.checking.environment import KNOWN_VARIABLES
 from tests.outside import ROOT
 
 GUIDE = (ROOT / "docs/guide/operator.md").read_text(encoding="utf-8")
@@ -22,7 +22,7 @@ LISTS = re.findall(r"`/desk/import/(\w+)/`[^|]*((?:\|.*\n)+)", GUIDE)
 
 def test_its_commands_settings_and_files_exist() -> None:
     assert {cli.parser().parse_args(words).command for words in COMMANDS} >= {"migrate", "backup", "restore", "move"}
-    assert set(re.findall(r"\bMULIN_[A-Z_]*[A-Z]\b", GUIDE)) <= KNOWN
+    assert set(re.findall(r"\bMULIN_[A-Z_]*[A-Z]\b", GUIDE)) <= KNOWN_VARIABLES
     assert [name for name in re.findall(r"deploy/[\w@.-]+", GUIDE) if not (ROOT / name).exists()] == []
 
 

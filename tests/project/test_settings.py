@@ -7,12 +7,14 @@ from pathlib import Path
 import pytest
 from django.db import ConnectionHandler
 
-from mulin.project.settings import database
+from mulin.project.settings import build_database_settings
 
 
 @pytest.mark.django_db
 def test_a_live_sqlite_connection_has_what_keeps_it_safe(tmp_path: Path) -> None:
-    connection = ConnectionHandler({"default": {**database(""), "NAME": tmp_path / "live.sqlite3"}})["default"]
+    connection = ConnectionHandler({"default": {**build_database_settings(""), "NAME": tmp_path / "live.sqlite3"}})[
+        "default"
+    ]
     wanted = {
         "journal_mode": "wal",
         "synchronous": 2,  # FULL
@@ -34,7 +36,7 @@ def test_a_live_sqlite_connection_has_what_keeps_it_safe(tmp_path: Path) -> None
 @pytest.mark.django_db
 def test_a_transaction_takes_the_writers_place_at_once(tmp_path: Path) -> None:
     """IMMEDIATE: who begins to write never finds out at the end that another wrote before."""
-    handler = ConnectionHandler({"default": {**database(""), "NAME": tmp_path / "live.sqlite3"}})
+    handler = ConnectionHandler({"default": {**build_database_settings(""), "NAME": tmp_path / "live.sqlite3"}})
     connection = handler["default"]
     said: list[str] = []
     connection.ensure_connection()

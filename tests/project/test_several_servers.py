@@ -21,7 +21,7 @@ from mulin.core.practices import state
 from mulin.core.records.days import ZONE
 from mulin.project import nightly
 from mulin.project.serving import presence
-from mulin.project.storage_settings import read_storage
+from mulin.project.storage_settings import build_storage_settings
 
 READ_VERSION = state._read_switch_version  # tests/conftest.py replaces it
 STORE = {
@@ -51,7 +51,7 @@ def own_connection(transactional_db: None) -> Iterator[None]:
 )
 def test_a_wrong_setting_of_the_store_is_named(change: dict[str, str], named: str) -> None:
     with pytest.raises(ImproperlyConfigured, match=named):
-        read_storage(STORE | change)
+        build_storage_settings(STORE | change)
 
 
 @pytest.mark.django_db
@@ -60,7 +60,7 @@ def test_a_nightly_job_is_asked_for_once_at_the_streets_minute(settings: Any) ->
     due = datetime(2026, 12, 16, 3, 21, tzinfo=ZONE)
     counts = []
     for now in (due - timedelta(seconds=1), due, due, due + timedelta(hours=5)):
-        nightly.ask_due(now)
+        nightly.queue_due_nightly_jobs(now)
         counts.append(Job.objects.filter(kind="verify").count())
     assert counts == [0, 1, 1, 1]
 
@@ -74,7 +74,7 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
             cursor.execute(f"CREATE SCHEMA s{number}; CREATE TABLE s{number}.records_chain ()")
         for number in range(60):
             cursor.execute(f"SET LOCAL search_path = s{number}")
-            delays.append(nightly.find_delay())
+            delays.append(nightly.compute_nightly_delay())
     assert sorted(delays) == [timedelta(minutes=minute) for minute in range(60)]
 
 
@@ -82,15 +82,15 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
 @pytest.mark.usefixtures("own_connection")
 def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any, tmp_path: Path) -> None:
     shared, key = settings.MEDIA_ROOT, settings.SECRET_KEY
-    assert presence.Presence().join() == ""
-    assert presence.Presence().join() == ""
+    assert presence.WorkerPresence().join() == ""
+    assert presence.WorkerPresence().join() == ""
     settings.SECRET_KEY = "another"
-    assert "another MULIN_SECRET_KEY" in presence.Presence().join()
+    assert "another MULIN_SECRET_KEY" in presence.WorkerPresence().join()
     settings.SECRET_KEY, settings.MEDIA_ROOT = key, tmp_path / "own"
-    assert f"does not share the files in {tmp_path}/own" in presence.Presence().join()
+    assert f"does not share the files in {tmp_path}/own" in presence.WorkerPresence().join()
     shutil.rmtree(shared)
     connection.close()  # the others stop
-    assert presence.Presence().join() == ""
+    assert presence.WorkerPresence().join() == ""
 
 
 @pytest.mark.postgresql

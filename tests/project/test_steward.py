@@ -18,14 +18,14 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.project.cli import main
 from mulin.project.serving import obstacles
-from mulin.project.steward import let_in
+from mulin.project.steward import create_or_reset_admin
 
 NOW = timezone.now()
 
 
 def first(**more: str) -> tuple[str, str]:
     wanted = {"name": "周敏", "username": "steward", "street_name": "百果街道", "code": "BG", **more}
-    return let_in(now=NOW, **wanted)
+    return create_or_reset_admin(now=NOW, **wanted)
 
 
 @pytest.mark.django_db
@@ -85,6 +85,6 @@ def test_the_command_prints_it_once(capsys: pytest.CaptureFixture[str], monkeypa
     assert password
     assert "steward" in told
     assert sign_in_by_password(username="steward", password=password[0], address="127.0.0.1", now=timezone.now())
-    monkeypatch.setattr(obstacles, "behind", lambda: 3)
+    monkeypatch.setattr(obstacles, "count_pending_migrations", lambda: 3)
     assert main(["steward", "周敏"]) == 2
     assert "mulin migrate" in capsys.readouterr().err

@@ -13,7 +13,7 @@ from typing import Any
 import psycopg
 import pytest
 
-from mulin.project.moving.target import with_schema
+from mulin.project.moving.target import replace_url_schema
 from tests.cluster import empty_database
 from tests.project.homes import Home
 
@@ -93,7 +93,7 @@ def database(postgres_url: str) -> Iterator[str]:
 
 @pytest.fixture(scope="module")
 def both(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
-    one, two = (Home(tmp_path_factory.mktemp(name), with_schema(database, f"street_{name}")) for name in "ab")
+    one, two = (Home(tmp_path_factory.mktemp(name), replace_url_schema(database, f"street_{name}")) for name in "ab")
     first = one.run("migrate")  # makes the schema
     assert first.returncode == 0, first.stderr
     with psycopg.connect(database) as plain:
@@ -188,7 +188,7 @@ def test_a_lock_of_one_does_not_hold_the_other(both: tuple[Home, Home]) -> None:
 
 
 def test_a_schema_with_other_signs_is_refused(tmp_path: Path, database: str) -> None:
-    done = Home(tmp_path, with_schema(database, 'a", public')).run("verify")
+    done = Home(tmp_path, replace_url_schema(database, 'a", public')).run("verify")
     assert done.returncode != 0
     assert "schema" in done.stderr
     assert "only small letters" in done.stderr

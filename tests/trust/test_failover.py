@@ -30,7 +30,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.records import attachments, checks, retention_job
 from mulin.portal import errors, frame
 from mulin.project.serving import working
-from mulin.project.settings import database
+from mulin.project.settings import build_database_settings
 from tests.core.jobs import rows
 from tests.sounds import upload, wav
 from tests.trust.outages import lose_commit, make_read_only, refused, standby
@@ -232,7 +232,7 @@ def test_a_connection_to_a_standby_is_not_kept_and_one_to_the_primary_is(world: 
 
 
 def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
-    options = database("postgresql://db1,db2/m?keepalives_idle=7")["OPTIONS"]
+    options = build_database_settings("postgresql://db1,db2/m?keepalives_idle=7")["OPTIONS"]
     assert [options[name] for name in ("connect_timeout", "tcp_user_timeout", "keepalives_idle")] == [3, 10_000, "7"]
 
 
@@ -270,9 +270,9 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
             return self.is_set()
 
     monkeypatch.setattr(working, "MINUTE", 0)
-    monkeypatch.setattr(working, "tick", lambda _now: rows.count(100))
+    monkeypatch.setattr(working, "run_minute_tick", lambda _now: rows.count(100))
     monkeypatch.setattr(working.signal, "setitimer", lambda *_: None)
     trouble.__enter__()
-    working.work(Rests())
+    working.run_worker_loop(Rests())
     assert "the tick failed" in caplog.messages
     assert (Job.objects.get().state, rows.counted()) == (State.DONE, [1, 1, 1, 1])

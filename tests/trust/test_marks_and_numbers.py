@@ -29,8 +29,8 @@ from mulin.core.people.handovers import log_data_handover
 from mulin.core.people.models import IdentityNumber, Mark, Person
 from mulin.engines import typeset
 from mulin.project.backup import making
-from mulin.project.backup.backup_folder import Rule, Shelf
-from mulin.project.backup.snapshot import tool
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.project.backup.snapshot import locate_postgres_tool
 from tests import world as worlds
 from tests.core.nouns import client
 from tests.project.homes import new_home, settle
@@ -48,7 +48,9 @@ def unpack(data: bytes) -> Iterator[bytes]:
     if data.startswith(b"\x1f\x8b"):
         yield from unpack(gzip.decompress(data))
     elif data.startswith(b"PGDMP"):
-        yield subprocess.run([tool("pg_restore"), "--file=-"], input=data, capture_output=True, check=True).stdout
+        yield subprocess.run(
+            [locate_postgres_tool("pg_restore"), "--file=-"], input=data, capture_output=True, check=True
+        ).stdout
     elif data.startswith(b"PK"):
         with zipfile.ZipFile(io.BytesIO(data)) as archive:
             for name in archive.namelist():
@@ -151,7 +153,7 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     worker.post(staged, columns)
     assert Person.objects.filter(name="严阿娣", marks__kind="dibao").exclude(identity_number=None).count() == 1
     assert IdentityNumber.objects.count() == 13
-    making.make(Shelf(tmp_path / "backups"), Rule(), now=now)
+    making.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
 
     files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
     assert {".data", ".problems"} <= {path.suffix for path in files}
@@ -174,11 +176,11 @@ print(numbers, Mark.objects.count())
 def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     transactional_db: None, tmp_path: Path
 ) -> None:
-    roll, shelf, now = build_roll(settle().world), Shelf(tmp_path / "backups"), timezone.now()
-    old = making.make(shelf, Rule(), now=now - timedelta(hours=1))
+    roll, shelf, now = build_roll(settle().world), BackupFolder(tmp_path / "backups"), timezone.now()
+    old = making.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
     remove_identity_number(person=roll["gu"], by=SYSTEM, now=now)
     delete_resident_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)
-    new = making.make(shelf, Rule(), now=now)
+    new = making.create_backup_set(shelf, BackupRetention(), now=now)
     with new_home(tmp_path / "new") as home:
         home.succeeds("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
         assert home.ask(READ) == "['990101194606300315'] 11"

@@ -117,7 +117,7 @@ def compute_monthly_indicators(
 
 def _compute_digest(rows: Iterable[Measured]) -> str:
     lines = sorted([str(getattr(row, name)) for name in COLUMNS] for row in rows)
-    return hashlib.sha256(canon.write(lines).encode()).hexdigest()
+    return hashlib.sha256(canon.encode_json_unchecked(lines).encode()).hexdigest()
 
 
 def _store_indicator_rows(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:

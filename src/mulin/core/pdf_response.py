@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from mulin.core.exports import Disclosure, mark_as_download
 from mulin.core.registry import DeprecatedList, Registry
 from mulin.engines import typeset
-from mulin.engines.typeset.press import Name
+from mulin.engines.typeset.press import DocumentKind
 
 _theme_providers: Registry[object, Callable[[str], typeset.Look | None]] = Registry()
 _large_print_checks: Registry[str, Callable[[int], bool]] = Registry()
@@ -39,7 +39,7 @@ def find_print_theme(path: str) -> typeset.Look | None:
 
 
 def typeset_with_local_theme(
-    kind: Name, data: typeset.Piece | Sequence[typeset.Piece], place_path: str
+    kind: DocumentKind, data: typeset.Piece | Sequence[typeset.Piece], place_path: str
 ) -> typeset.Sheet:
     """Typeset a sheet in the theme of the place's community, if it has chosen one."""
     look = find_print_theme(place_path)
@@ -47,7 +47,12 @@ def typeset_with_local_theme(
 
 
 def render_pdf_response(
-    kind: Name, data: typeset.Piece | Sequence[typeset.Piece], *, file: str, discloses: Disclosure, place_path: str = ""
+    kind: DocumentKind,
+    data: typeset.Piece | Sequence[typeset.Piece],
+    *,
+    file: str,
+    discloses: Disclosure,
+    place_path: str = "",
 ) -> HttpResponse:
     """Return an uncached PDF response, typeset in the theme of the place's community.
 

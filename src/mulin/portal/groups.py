@@ -54,7 +54,7 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
-from mulin.engines.text.questions import loosen_question
+from mulin.engines.text.questions import broaden_search_question
 
 PAGE_SIZE = 25
 MAX_ACCOUNTS_SHOWN = 20
@@ -136,7 +136,7 @@ def list_organisations(request: Request) -> HttpResponse:
 def _search_groups(rows: QuerySet[Group], text: str) -> QuerySet[Group]:
     return rows.filter(
         build_column_search_filter(text, ["name", "name_en", "phone"])
-        | build_column_search_filter(loosen_question(text), ["name"])
+        | build_column_search_filter(broaden_search_question(text), ["name"])
     )
 
 

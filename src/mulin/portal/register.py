@@ -13,7 +13,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
-from mulin.canon import read_code
+from mulin.canon import normalize_typed_code
 from mulin.core import gate, storage
 from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids, mark_as_download
@@ -44,7 +44,7 @@ class CheckCodeForm(forms.Form):
     def clean_code(self) -> str:
         """Require all twelve characters, so that an incomplete code is not reported as unknown."""
         code: str = self.cleaned_data["code"]
-        signs = len(read_code(code))
+        signs = len(normalize_typed_code(code))
         if signs != CODE_LENGTH:
             raise forms.ValidationError(_("校验码有 12 个字，这里写了 %(n)s 个。"), params={"n": signs})
         return code

@@ -12,24 +12,24 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 from django.core.exceptions import ImproperlyConfigured
 
 
-def items(text: str) -> list[str]:
+def split_setting_list(text: str) -> list[str]:
     """Split a list setting at any separator of a Chinese or Western keyboard."""
     return re.findall(r"""[^\s,;、"'“”‘’]+""", unicodedata.normalize("NFKC", text))
 
 
-def hosts(text: str) -> list[str]:
+def parse_allowed_hosts(text: str) -> list[str]:
     """Parse MULIN_HOSTS into ALLOWED_HOSTS: no scheme, port or path, and Chinese names in ASCII (IDNA)."""
-    return list(dict.fromkeys(map(_host, items(text))))
+    return list(dict.fromkeys(map(_normalize_host, split_setting_list(text))))
 
 
-def origin(text: str, *, https: bool) -> str:
+def build_site_origin(text: str, *, https: bool) -> str:
     """Build the site's origin from the first MULIN_HOSTS entry and its port, or the `mulin serve` default."""
-    typed = next((one for one in items(text) if one != "*"), "127.0.0.1:8000")
+    typed = next((one for one in split_setting_list(text) if one != "*"), "127.0.0.1:8000")
     port = re.match(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)", typed)
-    return f"{'https' if https else 'http'}://{_host(typed).lstrip('.')}{port[1] if port else ''}"
+    return f"{'https' if https else 'http'}://{_normalize_host(typed).lstrip('.')}{port[1] if port else ''}"
 
 
-def _host(typed: str) -> str:
+def _normalize_host(typed: str) -> str:
     with suppress(ValueError):
         return f"[{IPv6Address(typed)}]"
     with suppress(ValueError):
@@ -60,7 +60,7 @@ class DatabaseAddress:
     options: dict[str, str]  # libpq's other connection parameters
 
 
-def database_url(url: str) -> DatabaseAddress:
+def parse_database_url(url: str) -> DatabaseAddress:
     """Parse a PostgreSQL URL; the error never quotes the URL, as any part may be a piece of the password."""
     with suppress(ValueError):
         parts = urlsplit(url)

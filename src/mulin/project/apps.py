@@ -21,12 +21,12 @@ class ProjectConfig(AppConfig):
         from mulin.project.moving import schemas  # noqa: PLC0415
         from mulin.project.upkeep import owed  # noqa: PLC0415
 
-        nightly.register()
-        schedule.register()
-        owed.register()
-        pre_migrate.connect(schemas.before_migration)
+        nightly.register_nightly_jobs()
+        schedule.register_backup_jobs()
+        owed.register_tasks()
+        pre_migrate.connect(schemas.on_pre_migrate)
         request_finished.connect(close_read_only_connections)
         if settings.MULIN_MODE == "demo":
             from mulin.project.demo import papers  # noqa: PLC0415
 
-            papers.register()
+            papers.register_newspaper_job()

@@ -28,25 +28,33 @@ from mulin.project.moving import command as moving
 from mulin.project.ready import NotReady, prepare
 from mulin.project.serving import command as serving
 
-USE_DATABASE = {"backup", "district", "import", "move", "reindex", "steward", "verify"}  # the others check it
+COMMANDS_NEEDING_DATABASE = {
+    "backup",
+    "district",
+    "import",
+    "move",
+    "reindex",
+    "steward",
+    "verify",
+}  # the others check it
 
 
-class Parser(argparse.ArgumentParser):
+class RedactingParser(argparse.ArgumentParser):
     """An argument parser that hides passwords when it quotes an argument it does not understand."""
 
     def error(self, message: str) -> NoReturn:
         """Print the usage and the redacted error message, and exit with status 2."""
-        super().error(f"{faults.redact(message)}\n命令写得不对，写法请看：{self.prog} --help")
+        super().error(f"{faults.redact_secrets(message)}\n命令写得不对，写法请看：{self.prog} --help")
 
 
-def _verify(args: argparse.Namespace) -> int:
+def _run_verify_command(args: argparse.Namespace) -> int:
     prepare()
-    from mulin.project.verifying import verify  # noqa: PLC0415
+    from mulin.project.verifying import run_register_verification  # noqa: PLC0415
 
-    return verify(args.head)
+    return run_register_verification(args.head)
 
 
-def _messages(args: argparse.Namespace) -> int:
+def _run_import_messages_command(args: argparse.Namespace) -> int:
     prepare()
     from django.utils import timezone  # noqa: PLC0415
 
@@ -60,7 +68,7 @@ def _messages(args: argparse.Namespace) -> int:
         return 2
     try:
         chosen = {what: column for what, _equals, column in (part.partition("=") for part in args.map)}
-        outcome = messages.run(
+        outcome = messages.import_messages_file(
             args.file,
             place=place,
             by=SYSTEM,
@@ -74,7 +82,7 @@ def _messages(args: argparse.Namespace) -> int:
             other_sheets=args.all_sheets,
         )
     except (spreadsheet.BadTable, ValueError) as bad:
-        print(sheet_options.explain(bad))
+        print(sheet_options.explain_unreadable_file(bad))
         return 2
     kind = "试读，什么也没有存" if args.dry_run else f"存进了{place.name}"
     print(f"\n{kind}：读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}")
@@ -85,7 +93,7 @@ def _messages(args: argparse.Namespace) -> int:
     for line, why, _cells in outcome.rejected[:20]:
         print(f"  第 {line} 行：{why}")
     if outcome.rejected and args.rejects:
-        messages.write_rejects(args.rejects, outcome)
+        messages.write_rejects_file(args.rejects, outcome)
         print(f"退回的都在 {args.rejects}，改好以后可以再导入。")
     if outcome.source and outcome.new:
         print(f"选错了文件：mulin import undo {outcome.source.uuid}")
@@ -94,28 +102,28 @@ def _messages(args: argparse.Namespace) -> int:
 
 def parser() -> argparse.ArgumentParser:
     """Build the argument parser with every subcommand of `mulin`."""
-    top = Parser(prog="mulin", description="睦邻 · Mulin")
+    top = RedactingParser(prog="mulin", description="睦邻 · Mulin")
     top.add_argument("--version", action="version", version=f"mulin {__version__}")
     commands = top.add_subparsers(dest="command", required=True)
-    installing.add_parser(commands)
+    installing.add_init_parser(commands)
     bench.add_parser(commands)
-    migrating.add_parser(commands)
-    steward.add_parser(commands)
-    checking.add_parser(commands)
-    sending.add_parser(commands)
+    migrating.add_migrate_parser(commands)
+    steward.add_steward_parser(commands)
+    checking.add_check_parser(commands)
+    sending.add_send_test_parser(commands)
     one = commands.add_parser("verify", help="compute the whole register again")
     one.add_argument("--head", default="", metavar="CODE", help="a day's code as printed on paper")
-    one.set_defaults(run=_verify)
-    reindexing.add_parser(commands)
-    backup.add_parser(commands)
-    moving.add_parser(commands)
-    district.add_parser(commands)
+    one.set_defaults(run=_run_verify_command)
+    reindexing.add_reindex_parser(commands)
+    backup.add_backup_parsers(commands)
+    moving.add_move_parser(commands)
+    district.add_district_parser(commands)
     demo.add_parser(commands)
-    serving.add_parser(commands)
+    serving.add_serving_parsers(commands)
     imports = commands.add_parser("import", help="bring in real data").add_subparsers(dest="what", required=True)
-    lists.add_parser(imports)
-    streets.add_parser(imports)
-    holidays.add_parser(imports)
+    lists.add_list_import_parsers(imports)
+    streets.add_streets_parser(imports)
+    holidays.add_holidays_parser(imports)
     one = imports.add_parser("messages", help="messages people wrote, XLSX, XLS or CSV, into voices")
     one.add_argument("file", type=Path)
     one.add_argument("--community", default="", metavar="CODE", help="whose they are; without it the street's")
@@ -126,7 +134,7 @@ def parser() -> argparse.ArgumentParser:
         metavar="WHAT=COLUMN",
         help="words, title, day, time, user, phone, where, id ...",
     )
-    sheet_options.add_sheet_options(one, _messages)
+    sheet_options.add_sheet_options(one, _run_import_messages_command)
     one.add_argument("--dry-run", action="store_true")
     one.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
     one.add_argument("--limit", type=int, default=0)
@@ -137,13 +145,13 @@ def parser() -> argparse.ArgumentParser:
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one `mulin` subcommand and return its exit status."""
     words = list(sys.argv[1:] if argv is None else argv)
-    _write_utf8_where_ascii()
+    _switch_ascii_output_to_utf8()
     args = parser().parse_args(words)
     try:
         if args.command not in {"bench", "demo", "init"}:  # these never work on the installation of the settings file
-            settings_file.load()
-        if args.command in USE_DATABASE and not getattr(args, "new_key", None):
-            _need_known_database()
+            settings_file.load_settings_file()
+        if args.command in COMMANDS_NEEDING_DATABASE and not getattr(args, "new_key", None):
+            _require_compatible_database()
         status: int = args.run(args)
         sys.stdout.flush()
     except BrokenPipeError:  # the reader has seen enough, as in `mulin verify | head`
@@ -155,26 +163,26 @@ def main(argv: Sequence[str] | None = None) -> int:
     except Exception as fault:
         if os.environ.get("MULIN_TRACEBACK") == "1":
             raise
-        known = faults.explain(fault)
+        known = faults.explain_known_error(fault)
         if not known and isinstance(fault, DatabaseError):
             from mulin.project.serving import obstacles  # noqa: PLC0415 - Django is set up by now
 
-            known = obstacles.explain(fault)
-        sys.stderr.write(f"{faults.redact(known or faults.unexpected(fault), words)}\n")
+            known = obstacles.diagnose_database_error(fault)
+        sys.stderr.write(f"{faults.redact_secrets(known or faults.describe_unexpected_error(fault), words)}\n")
         return 2 if known else 1  # after 2 systemd does not try again
     return status
 
 
-def _write_utf8_where_ascii() -> None:
+def _switch_ascii_output_to_utf8() -> None:
     """Switch stdout and stderr from ASCII to UTF-8, because every command prints Chinese."""
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper) and codecs.lookup(stream.encoding).name == "ascii":
             stream.reconfigure(encoding="utf-8", errors=stream.errors)
 
 
-def _need_known_database() -> None:
+def _require_compatible_database() -> None:
     prepare()
-    from mulin.project.serving.obstacles import newer  # noqa: PLC0415
+    from mulin.project.serving.obstacles import check_unknown_migrations  # noqa: PLC0415
 
-    if why := newer():
+    if why := check_unknown_migrations():
         raise NotReady(why)

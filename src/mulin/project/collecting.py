@@ -6,16 +6,16 @@ import gc
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-SELDOM = 200_000  # new objects between two collections
+GC_THRESHOLD = 200_000  # new objects between two collections
 
 
 @contextmanager
-def seldom_collecting() -> Iterator[None]:
+def reduce_garbage_collection() -> Iterator[None]:
     """Raise the garbage collector's threshold; tracing a long import's objects would take a fifth of its time."""
     before = gc.get_threshold()
-    gc.set_threshold(SELDOM)
+    gc.set_threshold(GC_THRESHOLD)
     try:
         yield
     finally:
-        if before[0] != SELDOM:  # else whoever set it sets it back
+        if before[0] != GC_THRESHOLD:  # else whoever set it sets it back
             gc.set_threshold(*before)

@@ -7,9 +7,9 @@ from django.urls import path
 from mulin.project import start, tour, tour_form
 
 urlpatterns = [
-    path("demo/", start.start, name="demo"),
-    path("demo/step/<slug:role>/", start.step, name="demo-step"),
-    path("tour/", tour.tour, name="tour"),
-    path("tour/fill/", tour_form.fill, name="tour-fill"),
-    path("tour/tamper/", tour.tamper, name="tour-tamper"),
+    path("demo/", start.show_demo_start, name="demo"),
+    path("demo/step/<slug:role>/", start.enter_demo_role, name="demo-step"),
+    path("tour/", tour.show_tour, name="tour"),
+    path("tour/fill/", tour_form.start_demo_form_fill, name="tour-fill"),
+    path("tour/tamper/", tour.show_tampering_demo, name="tour-tamper"),
 ]

@@ -13,35 +13,40 @@ from urllib.parse import unquote
 from django.core.exceptions import ImproperlyConfigured
 
 from mulin.core.storage import StorageUnavailable
-from mulin.project.backup.refusals import WHY, Unusable
+from mulin.project.backup.refusals import ERRNO_MESSAGES, Unusable
 from mulin.project.ready import NotReady
 
 UNREACHABLE = """连不上数据库。请检查 DATABASE_URL 和数据库服务是否开着。
 The database does not answer. Look at DATABASE_URL and whether the server is running."""
-FULL = """磁盘满了，或者写不进去。请腾出地方。
+DISK_FULL = """磁盘满了，或者写不进去。请腾出地方。
 The disk is full or cannot be written. Make room."""
-BUSY = """数据库正忙，或者连接用完了。
+DATABASE_BUSY = """数据库正忙，或者连接用完了。
 The database is busy or has no connection left."""
-STORE_AWAY = """连不上存文件的对象存储。请看存储开着没有，再核对 MULIN_S3_ENDPOINT 和 MULIN_S3_CA_FILE。
+STORE_UNREACHABLE = """连不上存文件的对象存储。请看存储开着没有，再核对 MULIN_S3_ENDPOINT 和 MULIN_S3_CA_FILE。
 The object store does not answer. Look at MULIN_S3_ENDPOINT, whether it is running, and MULIN_S3_CA_FILE."""
 STORE_REJECTS = """对象存储不认这个桶或者这对密钥（{said}）。请先建好桶，再核对 MULIN_S3_* 各项。
 The object store rejects the bucket or the keys. Create the bucket; check MULIN_S3_BUCKET, the keys and the region."""
-PASSING = (UNREACHABLE, FULL, BUSY, STORE_AWAY)  # these can end without a change of settings, so the service waits
+TRANSIENT_ERRORS = (
+    UNREACHABLE,
+    DISK_FULL,
+    DATABASE_BUSY,
+    STORE_UNREACHABLE,
+)  # these can end without a change of settings, so the service waits
 REJECTED = """数据库不认这个账号、密码或者库名。请改 DATABASE_URL（用了 MULIN_MIGRATE_URL 的也看一下）。
 The database rejects the role, the password or the name. Correct DATABASE_URL, and MULIN_MIGRATE_URL if it is set."""
 FORBIDDEN = """数据库账号权限不够。请在 MULIN_MIGRATE_URL 里写数据库的主人，再运行 mulin migrate。
 The database role lacks a right. Name the database's owner in MULIN_MIGRATE_URL, then run `mulin migrate`."""
 DAMAGED = """数据库文件坏了。请留着它不要动，用 mulin restore 把备份恢复到新的文件夹。
 The database file is damaged. Leave it as it is, and bring a backup into a new folder with `mulin restore`."""
-CLOSED = """数据库文件打不开，或者只能读。请把 MULIN_HOME 和里面的文件都给运行睦邻的账号。
+CANNOT_OPEN = """数据库文件打不开，或者只能读。请把 MULIN_HOME 和里面的文件都给运行睦邻的账号。
 The database file cannot be opened or written. Give MULIN_HOME and its files to the user who runs Mulin."""
 
 NO_PRIVILEGE = "42501"
-CODES = {  # names of SQLite's errors, and PostgreSQL's SQLSTATE
-    ("SQLITE_FULL", "SQLITE_IOERR", "53100"): FULL,
-    ("SQLITE_BUSY", "SQLITE_LOCKED", "55P03"): BUSY,
+MESSAGES_BY_CODE = {  # names of SQLite's errors, and PostgreSQL's SQLSTATE
+    ("SQLITE_FULL", "SQLITE_IOERR", "53100"): DISK_FULL,
+    ("SQLITE_BUSY", "SQLITE_LOCKED", "55P03"): DATABASE_BUSY,
     ("SQLITE_NOTADB", "SQLITE_CORRUPT"): DAMAGED,
-    ("SQLITE_CANTOPEN", "SQLITE_READONLY"): CLOSED,
+    ("SQLITE_CANTOPEN", "SQLITE_READONLY"): CANNOT_OPEN,
     (NO_PRIVILEGE,): FORBIDDEN,
 }
 # A refused connection carries no SQLSTATE, only the server's words. Those not known here are waited for.
@@ -53,47 +58,45 @@ PASSWORDS = (re.compile(r"(://[^\s:/@]*:)(\S+)(?=@)"), re.compile(r"(password=)(
 SHORTEST_SECRET = 8  # shorter ones would blank out ordinary words; inside an address they are hidden all the same
 
 
-def of_database(error: BaseException) -> str:
+def explain_database_error(error: BaseException) -> str:
     """Return the operator's message for a database error."""
     cause = error.__cause__ or error
     code = getattr(cause, "sqlite_errorname", None) or getattr(cause, "sqlstate", None) or ""
-    for beginnings, sentence in CODES.items():
+    for beginnings, sentence in MESSAGES_BY_CODE.items():
         if code.startswith(beginnings):
             return sentence
     if re.search(r"too many (clients|connections)|connection slots", str(cause)):
-        return BUSY
+        return DATABASE_BUSY
     return REJECTED if not code and REJECTION.search(str(cause)) else UNREACHABLE
 
 
-def of_storage(error: StorageUnavailable) -> str:
+def explain_storage_error(error: StorageUnavailable) -> str:
     """Return the operator's message for an object store error."""
-    return STORE_REJECTS.format(said=error) if error.misconfigured else STORE_AWAY
+    return STORE_REJECTS.format(said=error) if error.misconfigured else STORE_UNREACHABLE
 
 
-def disk_is_full(error: BaseException) -> bool:
+def is_disk_full_error(error: BaseException) -> bool:
     """Return whether an exception is a write that failed for lack of disk space."""
     numbers = {one.errno for one in (error, error.__cause__) if isinstance(one, OSError)}
     return bool(numbers & {errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 
-def explain(fault: Exception) -> str:
+def explain_known_error(fault: Exception) -> str:
     """Return an error's cause and remedy; return "" for a program bug and for most database errors."""
     from mulin.core.refusals import Refusal  # noqa: PLC0415 - most commands end well
 
     if isinstance(fault, NotReady | Unusable | Refusal | ImproperlyConfigured):
         return str(fault)
     if isinstance(fault, StorageUnavailable):
-        return of_storage(fault)
-    if disk_is_full(fault):
-        return FULL
+        return explain_storage_error(fault)
+    if is_disk_full_error(fault):
+        return DISK_FULL
     if isinstance(fault, OSError) and fault.filename:
-        return (
-            f"{fault.filename} 用不了：{WHY.get(fault.errno or 0, fault.strerror)}。 Cannot use it: {fault.strerror}."
-        )
+        return f"{fault.filename} 用不了：{ERRNO_MESSAGES.get(fault.errno or 0, fault.strerror)}。 Cannot use it: {fault.strerror}."
     return ""
 
 
-def unexpected(fault: Exception) -> str:
+def describe_unexpected_error(fault: Exception) -> str:
     """Describe a program bug by exception type and source line, omitting the message, which may quote data."""
     package, frames = Path(__file__).parents[1], traceback.extract_tb(fault.__traceback__)
     own = [one for one in frames if Path(one.filename).is_relative_to(package)][-1]
@@ -104,7 +107,7 @@ def unexpected(fault: Exception) -> str:
     )
 
 
-def redact(text: str, arguments: Iterable[str] = ()) -> str:
+def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
     """Hide passwords inside URLs, and the secrets of the settings and arguments wherever they occur in a text."""
     sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
     secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY")}

@@ -18,7 +18,7 @@ PACKAGE = Path(__file__).resolve().parent.parent
 request_number: ContextVar[str] = ContextVar("mulin_request_number", default="")
 
 
-def _event(record: logging.LogRecord) -> str:
+def _get_event_name(record: logging.LogRecord) -> str:
     """Return a log record's event name or message template, never its values."""
     named = getattr(record, "event", "")
     if named:
@@ -28,11 +28,11 @@ def _event(record: logging.LogRecord) -> str:
     return record.msg if isinstance(record.msg, str) and (ours or record.args) else "(not kept)"
 
 
-def _numbers(args: Any) -> list[int]:
+def _extract_integer_args(args: Any) -> list[int]:
     return [one for one in args if isinstance(one, int)] if isinstance(args, tuple) else []
 
 
-def _frames(traceback: TracebackType | None) -> Iterator[str]:
+def _list_traceback_frames(traceback: TracebackType | None) -> Iterator[str]:
     while traceback is not None:
         code = traceback.tb_frame.f_code
         path = Path(code.co_filename)
@@ -41,7 +41,7 @@ def _frames(traceback: TracebackType | None) -> Iterator[str]:
         traceback = traceback.tb_next
 
 
-def _errors(error: BaseException | None) -> Iterator[dict[str, Any]]:
+def _describe_exception_chain(error: BaseException | None) -> Iterator[dict[str, Any]]:
     """Yield an exception and its causes, each as its class and stack frames, never its message."""
     seen: set[int] = set()
     while error is not None and id(error) not in seen:
@@ -49,7 +49,7 @@ def _errors(error: BaseException | None) -> Iterator[dict[str, Any]]:
         kind = type(error)
         yield {
             "class": f"{kind.__module__}.{kind.__qualname__}",
-            "frames": [*_frames(error.__traceback__)][-MOST_FRAMES:],
+            "frames": [*_list_traceback_frames(error.__traceback__)][-MOST_FRAMES:],
         }
         error = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
 
@@ -63,14 +63,14 @@ class JsonFormatter(logging.Formatter):
             "time": datetime.fromtimestamp(record.created, UTC).isoformat(timespec="milliseconds"),
             "level": record.levelname,
             "logger": record.name,
-            "event": _event(record),
+            "event": _get_event_name(record),
         }
         if number := request_number.get():
             line["request"] = number
         line |= {name: getattr(record, name) for name in FIELDS if hasattr(record, name)}
-        if numbers := _numbers(record.args):
+        if numbers := _extract_integer_args(record.args):
             line["numbers"] = numbers
         if record.exc_info and record.exc_info[1] is not None:
-            line["errors"] = list(_errors(record.exc_info[1]))
+            line["errors"] = list(_describe_exception_chain(record.exc_info[1]))
         line["pid"] = os.getpid()
         return json.dumps(line, ensure_ascii=False, default=str)

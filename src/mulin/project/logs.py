@@ -22,9 +22,9 @@ from mulin import canon
 from mulin.core.gate import Viewer
 from mulin.project.log_format import request_number
 
-SIGNS = 10
-NOWHERE = (400, 404)
-TROUBLE = 400
+REQUEST_ID_LENGTH = 10
+STATUSES_WITHOUT_PATH = (400, 404)
+FIRST_ERROR_STATUS = 400
 log = logging.getLogger("mulin.request")
 
 
@@ -40,7 +40,7 @@ class GunicornLogger(Logger):  # type: ignore[misc]
         self.access_log.disabled = True
 
 
-def kind_of(request: HttpRequest) -> str:
+def classify_visitor(request: HttpRequest) -> str:
     """Return the visitor's category for the log if the viewer is already loaded; never query the database."""
     lazy = isinstance(getattr(request, "viewer", None), LazyObject)
     known: Viewer | None = getattr(request, "found_viewer" if lazy else "viewer", None)
@@ -59,7 +59,7 @@ class RequestLogMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Assign the request an id, get the response, and log one line."""
         began = time.perf_counter()
-        number = canon.code(secrets.token_hex(16), SIGNS, 5)
+        number = canon.compute_check_code(secrets.token_hex(16), REQUEST_ID_LENGTH, 5)
         request.number = number  # type: ignore[attr-defined]
         token = request_number.set(number)
         try:
@@ -70,13 +70,13 @@ class RequestLogMiddleware:
                 "event": "request",
                 "method": request.method,
                 # an address that led nowhere may hold anything: a name, a number pasted by mistake
-                "path": request.path if response.status_code not in NOWHERE else "",
+                "path": request.path if response.status_code not in STATUSES_WITHOUT_PATH else "",
                 "route": match.view_name or match.route if match else "",
                 "status": response.status_code,
                 "ms": round(1000 * (time.perf_counter() - began)),
-                "viewer": kind_of(request),
+                "viewer": classify_visitor(request),
             }
-            if not (response.status_code < TROUBLE and request.path.startswith(settings.STATIC_URL)):
+            if not (response.status_code < FIRST_ERROR_STATUS and request.path.startswith(settings.STATIC_URL)):
                 log.info("request", extra=about)
         finally:
             request_number.reset(token)

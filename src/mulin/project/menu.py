@@ -3,9 +3,11 @@
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.menu import MenuEntry, MenuGroup, register
-from mulin.project.checklist.progress import manages_street
+from mulin.project.checklist.progress import may_manage_street
 
-register(MenuEntry("checklist:steps", pgettext_lazy("menu", "开通清单"), MenuGroup.SETTINGS, 50, when=manages_street))
+register(
+    MenuEntry("checklist:steps", pgettext_lazy("menu", "开通清单"), MenuGroup.SETTINGS, 50, when=may_manage_street)
+)
 register(
     MenuEntry(
         "upkeep", pgettext_lazy("menu", "运行状态"), MenuGroup.SETTINGS, 40, verbs=("system.run",), tasks=("upkeep.",)

@@ -16,18 +16,18 @@ from mulin.core.csv_export import build_csv
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.project.imports import console, history, memory, returned
-from mulin.project.imports.lists import KINDS, ask_questions, bring_in
+from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
 from mulin.project.imports.models import Import
-from mulin.project.imports.plan import FIRST_ROWS, Plan
-from mulin.project.imports.readings import describe_values
-from mulin.project.spreadsheet import ALL_BYTES, BadTable, Sheet, read
-from mulin.project.spreadsheet.fields import VOICES, doubted
+from mulin.project.imports.plan import FIRST_ROWS, ImportPlan
+from mulin.project.imports.readings import build_parsed_preview
+from mulin.project.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
+from mulin.project.spreadsheet.fields import VOICES, find_ambiguous_fields
 
-BATCH, EVERY_ROW = 200, 1_000_000
+BATCH, MAX_ROWS = 200, 1_000_000
 
 
 @dataclass
-class Outcome:
+class MessageImportResult:
     """The result of a message import; `told` holds notes about the file and `unread` its ignored columns."""
 
     read: int = 0
@@ -40,7 +40,9 @@ class Outcome:
     choices: dict[str, str] = field(default_factory=dict)  # what the rejects take along
 
 
-def mapping(head: tuple[str, ...], chosen: Mapping[str, str], last: memory.Memory | None = None) -> dict[str, int]:
+def resolve_message_columns(
+    head: tuple[str, ...], chosen: Mapping[str, str], last: memory.RememberedChoices | None = None
+) -> dict[str, int]:
     """Map fields to columns: as chosen now or `last` time, or else guessed from the headings.
 
     Raises
@@ -50,7 +52,7 @@ def mapping(head: tuple[str, ...], chosen: Mapping[str, str], last: memory.Memor
     """
     known, there = {one.code for one in VOICES}, "、".join(filter(None, head))
     names = [name.strip().lower() for name in head]
-    found = (last or memory.Memory()).choose_columns(VOICES, head)
+    found = (last or memory.RememberedChoices()).choose_columns(VOICES, head)
     for what, name in chosen.items():
         if what not in known:
             raise BadTable(f"没有“{what}”这一项；可以写：{'、'.join(sorted(known))}")
@@ -60,7 +62,7 @@ def mapping(head: tuple[str, ...], chosen: Mapping[str, str], last: memory.Memor
             raise BadTable(f"没有叫“{name}”的列。文件里有：{there}")
         column = names.index(name.strip().lower())
         found = {code: index for code, index in found.items() if index != column or code in chosen} | {what: column}
-    for what, columns in doubted(VOICES, head).items():
+    for what, columns in find_ambiguous_fields(VOICES, head).items():
         if what not in found:
             raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
     if "words" not in found and "title" in found:
@@ -70,7 +72,7 @@ def mapping(head: tuple[str, ...], chosen: Mapping[str, str], last: memory.Memor
     return found
 
 
-def run(
+def import_messages_file(
     path: Path,
     *,
     place: Place,
@@ -83,7 +85,7 @@ def run(
     answers: Sequence[str] = (),
     afresh: bool = False,
     other_sheets: bool = False,
-) -> Outcome:
+) -> MessageImportResult:
     """Import a file of messages as voices, one transaction per batch.
 
     `place` is where rows belong that name none. `answers` are the values of `--answer`, of which some may be for
@@ -97,40 +99,51 @@ def run(
     if not path.is_file():
         raise BadTable(f"没有这个文件：{path}")
     data = path.read_bytes()
-    found = read(data, sheet=sheet, most_rows=EVERY_ROW, most_bytes=ALL_BYTES, longest=ALL_BYTES)
+    found = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
     found = found.slice_rows(0, limit) if limit else found
-    found, kind = returned.without_reasons(found) if returned.CHOICES in found.title else found, KINDS["voices"]
-    last, given = memory.recall(kind.code, found.head, by), console.parse_answers(answers)
-    last = (memory.Memory(last.headings) if afresh else last).with_returned_columns(found)
-    mapped = mapping(found.head, chosen, last)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_columns(last, found.head))
-    draft = ask_questions(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
-    console.check_answers(draft, given, other_sheets=other_sheets)
+    found, kind = (
+        returned.strip_reasons_and_examples(found) if returned.CHOICES_PREFIX in found.title else found,
+        IMPORT_TYPES["voices"],
+    )
+    last, given = memory.load_remembered_choices(kind.code, found.head, by), console.parse_answer_options(answers)
+    last = (memory.RememberedChoices(last.headings) if afresh else last).with_returned_columns(found)
+    mapped = resolve_message_columns(found.head, chosen, last)
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(last, found.head))
+    draft = prepare_import_draft(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
+    console.validate_given_answers(draft, given, other_sheets=other_sheets)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
-    console.require_answers(draft)
+    console.require_all_answered(draft)
     choices = last.with_latest_choices(found.head, mapped, draft)
-    carried = returned.collect_choices(found.head, draft) if draft.answers else {}
+    carried = returned.collect_choices_to_embed(found.head, draft) if draft.answers else {}
     found, mapped = draft.sheet, draft.mapped
-    outcome = Outcome(unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried)
+    outcome = MessageImportResult(
+        unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried
+    )
     first = found if dry else found.slice_rows(0, FIRST_ROWS)
     plan = kind.make(by=by, now=now, community=place).check(first, mapped)
-    readings = describe_values(kind.code, draft, plan)
-    outcome.told += console.describe_readings(readings if dry else replace(readings, figures=[]))
+    readings = build_parsed_preview(kind.code, draft, plan)
+    outcome.told += console.describe_parsed_values(readings if dry else replace(readings, figures=[]))
     if dry:
-        _add(outcome, plan, found)
+        _add_batch_result(outcome, plan, found)
         return outcome
-    source = history.begin(kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices)
-    history.finish(source)  # each batch is complete: what a run that was broken off brought in can be undone too
+    source = history.create_import_record(
+        kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices
+    )
+    history.mark_import_done(
+        source
+    )  # each batch is complete: what a run that was broken off brought in can be undone too
     outcome.source = source
     for start in range(0, len(found.lines), BATCH):
         part = found.slice_rows(start, start + BATCH)
-        plan = bring_in(kind, part, mapped, by=by, now=now, community=place, leave_out=True, source=source, whole=found)
-        _add(outcome, plan, part)
-        _progress(outcome)
+        plan = import_list(
+            kind, part, mapped, by=by, now=now, community=place, leave_out=True, source=source, whole=found
+        )
+        _add_batch_result(outcome, plan, part)
+        _print_progress(outcome)
     return outcome
 
 
-def _add(outcome: Outcome, plan: Plan, part: Sheet) -> None:
+def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, part: Sheet) -> None:
     """Add a batch's counts to the result, and its invalid rows to the rejects."""
     outcome.read += plan.rows
     outcome.new += plan.new
@@ -144,16 +157,16 @@ def _add(outcome: Outcome, plan: Plan, part: Sheet) -> None:
             outcome.rejected.append((line.number, "；".join(why[line.number]), cells))
 
 
-def _progress(outcome: Outcome) -> None:
+def _print_progress(outcome: MessageImportResult) -> None:
     if sys.stderr.isatty():
         back = len(outcome.rejected)
         sys.stderr.write(f"\r读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {back} ")
         sys.stderr.flush()
 
 
-def write_rejects(path: Path, outcome: Outcome) -> None:
+def write_rejects_file(path: Path, outcome: MessageImportResult) -> None:
     """Write the rejected rows with their reasons to a CSV file that can be corrected and imported again."""
     names = list(dict.fromkeys(name for _line, _why, cells in outcome.rejected for name in cells))
     rows = [[line, why, *(cells.get(name, "") for name in names)] for line, why, cells in outcome.rejected]
-    above = [[returned.format_choices(outcome.choices)]] if outcome.choices else []
+    above = [[returned.format_choices_line(outcome.choices)]] if outcome.choices else []
     path.write_bytes(build_csv([*above, ["行号", "退回的原因", *names], *rows]))

@@ -18,12 +18,12 @@ from mulin.project.ready import prepare
 OWNER_URL = "MULIN_MIGRATE_URL"
 
 
-def add_parser(commands: Any) -> None:
+def add_migrate_parser(commands: Any) -> None:
     one = commands.add_parser("migrate", help="bring the database up to date")
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_migrate_command)
 
 
-def run(args: argparse.Namespace) -> int:  # noqa: ARG001
+def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     """Apply the migrations, then grant the application's database role its privileges."""
     app, owner = os.environ.get("DATABASE_URL", ""), os.environ.get(OWNER_URL, "")
     if owner and not app:
@@ -36,19 +36,19 @@ def run(args: argparse.Namespace) -> int:  # noqa: ARG001
     from django.core.management import call_command  # noqa: PLC0415
 
     from mulin.project.backup import unfinished  # noqa: PLC0415
-    from mulin.project.serving.obstacles import RESTORING, newer  # noqa: PLC0415
+    from mulin.project.serving.obstacles import RESTORING, check_unknown_migrations  # noqa: PLC0415
 
-    if why := RESTORING if unfinished.standing(settings.HOME) else newer():
+    if why := RESTORING if unfinished.has_unfinished_restore(settings.HOME) else check_unknown_migrations():
         sys.stderr.write(f"{why}\n")
         return 2
     call_command("migrate", verbosity=1, interactive=False)
     role = unquote(urlsplit(app).username or "")
     if owner and role != unquote(urlsplit(owner).username or ""):
-        grant(role)
+        grant_application_privileges(role)
     return 0
 
 
-def become_owner() -> str:
+def switch_to_owner_role() -> str:
     """Connect as the tables' owner, if one is set for this same database; return the application's role.
 
     An operator who restores into another database sets only DATABASE_URL, and the owner's URL must not
@@ -62,7 +62,7 @@ def become_owner() -> str:
     return unquote(app.username or "")
 
 
-def grant(role: str) -> None:
+def grant_application_privileges(role: str) -> None:
     """Grant a database role read and write access to rows, but only insert on append-only tables."""
     from django.db import connection, transaction  # noqa: PLC0415
 
@@ -80,7 +80,7 @@ def grant(role: str) -> None:
         cursor.execute(f"REVOKE INSERT, UPDATE, DELETE ON {schema}.{quote('django_migrations')} FROM {name}")
 
 
-def owned_tables() -> list[str]:
+def list_owned_tables() -> list[str]:
     """List the tables owned by the current PostgreSQL role."""
     from django.db import connection  # noqa: PLC0415
 

@@ -20,8 +20,8 @@ from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.registry import Registry
 
 VERIFY = "verify"
-STRIDE = 7  # minutes between one street and the next; it shares no factor with 60
-HOURS = (
+STAGGER_MINUTES = 7  # minutes between one street and the next; it shares no factor with 60
+SCHEDULE = (
     (time(1, 0), retention_job.NAME),
     (time(1, 30), learning.NAME),
     (time(2, 0), topics.NAME),
@@ -38,10 +38,10 @@ def register_hour(kind: str, hour: time) -> None:
 
 def list_schedule() -> list[tuple[time, str]]:
     """Return the hour and job type of each nightly job."""
-    return [*HOURS, *((hour, kind) for kind, hour in _added_hours.items())]
+    return [*SCHEDULE, *((hour, kind) for kind, hour in _added_hours.items())]
 
 
-def find_delay() -> timedelta:
+def compute_nightly_delay() -> timedelta:
     """Return how long after the usual hours this installation's nightly jobs begin.
 
     Installations on one PostgreSQL server are numbered in order of creation, so up to sixty get different
@@ -57,10 +57,10 @@ def find_delay() -> timedelta:
             " (SELECT oid FROM pg_database WHERE datname = current_database()))"
         )
         schemas, databases = cursor.fetchone()
-    return timedelta(minutes=(schemas + (databases if settings.PRODUCTION else 0)) * STRIDE % 60)
+    return timedelta(minutes=(schemas + (databases if settings.PRODUCTION else 0)) * STAGGER_MINUTES % 60)
 
 
-def ask_due(now: datetime) -> None:
+def queue_due_nightly_jobs(now: datetime) -> None:
     """Queue each nightly job whose hour has passed today, so that a missed night is caught up in the morning."""
     clock, day, schedule = now.astimezone(ZONE).time(), to_local_date(now), list_schedule()
     kinds = [kind for _hour, kind in schedule]
@@ -68,13 +68,13 @@ def ask_due(now: datetime) -> None:
     early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + MAX_LEAD_TIME).exclude(key=None)
     if early.exists():
         early.update(key=None)
-    delay = find_delay()
+    delay = compute_nightly_delay()
     for hour, kind in schedule:
         if clock >= (datetime.combine(day, hour) + delay).time():
             jobs.enqueue_job(kind, by=SYSTEM, now=now, key=f"{kind}:{day.isoformat()}")
 
 
-def verify(work: JobRun) -> None:
+def run_verify_job(work: JobRun) -> None:
     """Verify the whole register and report the number of findings; `mulin verify` prints the details.
 
     Staff may be writing meanwhile, so a finding counts only if a second pass finds it too.
@@ -87,8 +87,8 @@ def verify(work: JobRun) -> None:
     work.report_counters(found=len(found), rows=rows)
 
 
-def register() -> None:
+def register_nightly_jobs() -> None:
     """Register the nightly retention and verification jobs."""
     retention_job.register_retention_job()
     tells = {"found": _("不对的地方"), "rows": _("核对的行数")}
-    jobs.register(VERIFY, verify, title=_("每夜核对台账"), tells=tells)
+    jobs.register(VERIFY, run_verify_job, title=_("每夜核对台账"), tells=tells)

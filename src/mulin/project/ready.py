@@ -7,7 +7,7 @@ import gc
 import os
 from importlib import import_module
 
-from mulin.project.collecting import seldom_collecting
+from mulin.project.collecting import reduce_garbage_collection
 
 # A third of a start would go to these, so they are loaded on first use; `import scipy` does that by itself.
 SLOW_LIBRARIES = ("openpyxl", "scipy.optimize", "scipy.sparse", "scipy.sparse.csgraph", "scipy.spatial")
@@ -35,7 +35,7 @@ def prepare() -> None:
     try:
         settings.HOME.mkdir(mode=0o700, parents=True, exist_ok=True)
         first = not apps.ready
-        with seldom_collecting():
+        with reduce_garbage_collection():
             django.setup()
             if first:
                 gc.freeze()  # modules and models stay, so the collector need not look through them again
@@ -49,7 +49,7 @@ def prepare() -> None:
         ) from bad
 
 
-def load_libraries() -> None:
+def preload_slow_libraries() -> None:
     """Import the slow libraries now, so that the first request or benchmark does not wait for them."""
     for name in SLOW_LIBRARIES:
         import_module(name)

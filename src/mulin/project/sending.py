@@ -14,19 +14,19 @@ from mulin.project.ready import prepare
 if TYPE_CHECKING:
     from mulin.core.notifications.message import Message
 
-WAYS = ("sms", "email", "wechat")
+CHANNELS = ("sms", "email", "wechat")
 FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
 
 
-def add_parser(commands: Any) -> None:
+def add_send_test_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
     one.add_argument("to", help="a mobile number, an e-mail address or a WeChat openid")
-    one.add_argument("--way", choices=WAYS, help="without it, as the address suggests")
+    one.add_argument("--way", choices=CHANNELS, help="without it, as the address suggests")
     one.add_argument("--form", choices=FORMS, default="news", help="the kind of event whose template is tried")
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_send_test_command)
 
 
-def build_message(to: str, form: str, now: datetime) -> Message:
+def build_test_message(to: str, form: str, now: datetime) -> Message:
     """Build a test notification of the given form that nobody can mistake for a real one."""
     from django.conf import settings  # noqa: PLC0415
 
@@ -43,7 +43,7 @@ def build_message(to: str, form: str, now: datetime) -> Message:
     )
 
 
-def run(args: argparse.Namespace) -> int:
+def run_send_test_command(args: argparse.Namespace) -> int:
     """Send a test message, even at night; return 0 if accepted, 1 if not, 2 if the channel is not set up."""
     prepare()
     from django.utils import timezone  # noqa: PLC0415
@@ -57,7 +57,7 @@ def run(args: argparse.Namespace) -> int:
     if fault or (gateway := ports.find_channel_backend(way)) is None:
         sys.stderr.write(" ".join(fault or (f"请先设好 {name}。", f"Set {name} first.")) + "\n")
         return 2
-    message = ports.fit_message_to_backend(gateway, build_message(args.to, args.form, timezone.now()))
+    message = ports.fit_message_to_backend(gateway, build_test_message(args.to, args.form, timezone.now()))
     try:
         ports.send_through_backend(gateway, message)
     except OSError as error:

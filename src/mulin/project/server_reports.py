@@ -10,39 +10,39 @@ from typing import Any
 from mulin.core import servers, storage
 
 FOLDER = "servers/"  # belongs to the running servers, so it is neither backed up nor moved
-SILENCE = timedelta(minutes=10)
+STALE_AFTER = timedelta(minutes=10)
 
 
 def publish_server_report(now: datetime, **facts: Any) -> None:
     """Merge facts into this server's status report in the shared storage."""
     if servers.supports_multiple_servers():
         name = f"{FOLDER}{servers.get_server_id()}.json"
-        report = _load(name) | facts | {"id": servers.get_server_id(), "server": servers.describe_server()}
+        report = _load_report(name) | facts | {"id": servers.get_server_id(), "server": servers.describe_server()}
         storage.save_file(name, json.dumps(report | {"at": now.isoformat()}, ensure_ascii=False).encode())
 
 
-def _load(name: str) -> dict[str, Any]:
+def _load_report(name: str) -> dict[str, Any]:
     with suppress(ValueError, TypeError):
         return dict(json.loads(storage.read_file(name) or b""))
     return {}
 
 
-def load_all() -> list[dict[str, Any]]:
+def load_server_reports() -> list[dict[str, Any]]:
     """Return every server's report; none while the store is unreachable, which has its own alarm."""
     if not servers.supports_multiple_servers():
         return []
     try:
-        reports = [_load(file.name) for file in storage.list_files(FOLDER) if file.name.endswith(".json")]
+        reports = [_load_report(file.name) for file in storage.list_files(FOLDER) if file.name.endswith(".json")]
     except storage.StorageUnavailable:
         return []
     return [report for report in reports if "id" in report]
 
 
-def load_others() -> list[dict[str, Any]]:
+def load_other_server_reports() -> list[dict[str, Any]]:
     """Return the status reports of all servers except this one."""
-    return [report for report in load_all() if report["id"] != servers.get_server_id()]
+    return [report for report in load_server_reports() if report["id"] != servers.get_server_id()]
 
 
-def is_recent(report: dict[str, Any], now: datetime) -> bool:
+def is_report_recent(report: dict[str, Any], now: datetime) -> bool:
     """Return whether a server's report is less than ten minutes old."""
-    return abs(now - datetime.fromisoformat(report["at"])) < SILENCE
+    return abs(now - datetime.fromisoformat(report["at"])) < STALE_AFTER

@@ -63,11 +63,11 @@ EMAIL_PORT = int(_port) if _port.isdecimal() else 465 if EMAIL_USE_SSL else 587 
 EMAIL_TIMEOUT = 10
 MULIN_ICP, MULIN_POLICE = (os.environ.get(name, "").strip() for name in ("MULIN_ICP", "MULIN_POLICE"))
 MULIN_DISTRICT = os.environ.get("MULIN_DISTRICT", "").strip() == "1"
-ALLOWED_HOSTS = addresses.hosts(os.environ.get("MULIN_HOSTS", "")) or (
+ALLOWED_HOSTS = addresses.parse_allowed_hosts(os.environ.get("MULIN_HOSTS", "")) or (
     [] if PRODUCTION else ["127.0.0.1", "localhost", "[::1]", "testserver"]
 )
 HTTPS = os.environ.get("MULIN_HTTPS", "1" if PRODUCTION else "0") == "1"
-MULIN_ORIGIN = addresses.origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)  # for links in messages
+MULIN_ORIGIN = addresses.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)  # for links in messages
 
 
 FAILOVER = {  # libpq's options for a list of hosts
@@ -80,7 +80,7 @@ FAILOVER = {  # libpq's options for a list of hosts
 }
 
 
-def database(url: str) -> dict[str, Any]:
+def build_database_settings(url: str) -> dict[str, Any]:
     """Build Django's database settings from a URL; an empty URL means SQLite in the home folder."""
     if not url:
         return {
@@ -99,9 +99,9 @@ def database(url: str) -> dict[str, Any]:
             # a file, not memory: live servers and threads of the tests share it
             "TEST": {"NAME": str(HOME / "test.sqlite3")},
         }
-    address = addresses.database_url(url)
+    address = addresses.parse_database_url(url)
     try:
-        schema = schemas.check(address.schema) if address.schema else ""
+        schema = schemas.validate_schema_name(address.schema) if address.schema else ""
     except schemas.BadSchema as error:
         raise ImproperlyConfigured(f"DATABASE_URL: {error}") from error
     server_settings = (
@@ -130,7 +130,7 @@ def database(url: str) -> dict[str, Any]:
     }
 
 
-DATABASES = {"default": database(os.environ.get("DATABASE_URL", ""))}
+DATABASES = {"default": build_database_settings(os.environ.get("DATABASE_URL", ""))}
 DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 AUTH_USER_MODEL = "access.Login"
 
@@ -306,7 +306,7 @@ if _minute and not (_minute.isdecimal() and int(_minute) < 60):
 MULIN_NIGHT_MINUTE = int(_minute) if _minute else None
 WHITENOISE_USE_FINDERS = not PRODUCTION
 STORAGES = {
-    "default": storage_settings.read_storage(os.environ),
+    "default": storage_settings.build_storage_settings(os.environ),
     "staticfiles": {
         "BACKEND": "whitenoise.storage.CompressedManifestStaticFilesStorage"
         if PRODUCTION

@@ -11,10 +11,10 @@ from mulin.project.ready import NotReady
 
 NAME = "mulin.env"
 LINE = re.compile(r"\s*([A-Za-z_]\w*)\s*=\s*(.*?)\s*")
-HEAD = "# Settings of Mulin. Keep a copy elsewhere: a restore needs the key. More in deploy/mulin.env.example.\n"
+FILE_HEADER = "# Settings of Mulin. Keep a copy elsewhere: a restore needs the key. More in deploy/mulin.env.example.\n"
 
 
-def find_path() -> Path:
+def get_settings_path() -> Path:
     """Return the settings file's path, existing or not; an environment-configured installation has its own."""
     if named := os.environ.get("MULIN_SETTINGS"):
         return Path(named)
@@ -26,7 +26,7 @@ def find_path() -> Path:
     return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin", NAME)
 
 
-def read(path: Path) -> dict[str, str]:
+def read_settings_file(path: Path) -> dict[str, str]:
     """Read the variables of a file in systemd's EnvironmentFile format; empty if the file is missing."""
     if not os.access(path, os.F_OK):
         return {}
@@ -44,15 +44,15 @@ def _quote(text: str) -> str:
     return '"' + re.sub(r'([\\"$`])', r"\\\1", text) + '"' if re.search(r"""[\s\\"'$`]""", text) else text
 
 
-def write(path: Path, values: Mapping[str, str]) -> None:
+def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
     """Set variables in the settings file atomically, keeping all other lines; a new file is owner-only."""
-    known = read(path)
+    known = read_settings_file(path)
     changed = {name: text for name, text in values.items() if known.get(name) != text}
     if not changed:
         return
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     before = path.stat() if path.exists() else None
-    lines = (path.read_text(encoding="utf-8-sig") if before else HEAD).splitlines()
+    lines = (path.read_text(encoding="utf-8-sig") if before else FILE_HEADER).splitlines()
     lines = [line for line in lines if not ((one := LINE.fullmatch(line)) and one[1] in changed)]
     lines += [f"{name}={_quote(text)}" for name, text in changed.items()]
     part = path.with_name(f"{path.name}.part")
@@ -67,10 +67,10 @@ def write(path: Path, values: Mapping[str, str]) -> None:
     part.replace(path)
 
 
-def load() -> None:
+def load_settings_file() -> None:
     """Copy the settings file's variables into the environment, unless they are already set."""
-    path = find_path()
+    path = get_settings_path()
     if os.environ.get("MULIN_SETTINGS") and not os.access(path, os.F_OK):
         raise NotReady(f"找不到 MULIN_SETTINGS 写的文件 {path}。 The file named by MULIN_SETTINGS is missing.")
-    for name, text in read(path).items():
+    for name, text in read_settings_file(path).items():
         os.environ.setdefault(name, text)

@@ -28,16 +28,20 @@ from mulin.core.language import is_english_active
 from mulin.core.pages import Request, View, declare_page_access
 from mulin.project.demo import borrowing, build, telling, year
 from mulin.project.demo.cast import PASSWORD
-from mulin.project.demo.map import svg
-from mulin.project.demo.telling import form_key
+from mulin.project.demo.map import render_town_svg
+from mulin.project.demo.telling import build_story_form_token
 
 SLIP, CARD, KEEPER = "slip", "card", "keeper"
-AGO = {"listed": RESIDENTS.list_days, "objected": RESIDENTS.list_days - 2, "proxy": 2}  # for an election held today
+ELECTION_DAYS_AGO = {
+    "listed": RESIDENTS.list_days,
+    "objected": RESIDENTS.list_days - 2,
+    "proxy": 2,
+}  # for an election held today
 SLIP_STORIES = ("now-bench-slats", "flagship")  # the first that waits to be judged, else the last
 
 
 @dataclass(frozen=True)
-class Role:
+class DemoRole:
     """A role that a demo visitor can take: its account, its description and its first page."""
 
     key: str
@@ -49,26 +53,26 @@ class Role:
 
 
 ROLES = (
-    Role(
+    DemoRole(
         SLIP, gettext_lazy("老居民，手里只有一张回执"), gettext_lazy("看自己的事办到哪一步，评一评解决没有"), "ticket"
     ),
-    Role(CARD, gettext_lazy("居民，有邻里卡"), gettext_lazy("在家里说，看自己说过的每一件"), "qr-code", to="home"),
-    Role(KEEPER, gettext_lazy("管书屋的老邻居"), gettext_lazy("凭邻里卡值班：借书、还书、收书箱"), "book-open"),
-    Role(
+    DemoRole(CARD, gettext_lazy("居民，有邻里卡"), gettext_lazy("在家里说，看自己说过的每一件"), "qr-code", to="home"),
+    DemoRole(KEEPER, gettext_lazy("管书屋的老邻居"), gettext_lazy("凭邻里卡值班：借书、还书、收书箱"), "book-open"),
+    DemoRole(
         "worker",
         gettext_lazy("社工"),
         gettext_lazy("看待办，登记诉求，受理、派单，走访居民"),
         "pencil-line",
         "gh-worker",
     ),
-    Role(
+    DemoRole(
         "secretary",
         gettext_lazy("社区书记"),
         gettext_lazy("看社区概览，生成月报，召集会议"),
         "users-round",
         "gh-secretary",
     ),
-    Role(
+    DemoRole(
         "unit",
         gettext_lazy("承办单位：物业"),
         gettext_lazy("签收、承诺时限、拍照办结"),
@@ -76,7 +80,7 @@ ROLES = (
         "gh-property",
         "voice:unit",
     ),
-    Role(
+    DemoRole(
         "office",
         gettext_lazy("街道办"),
         gettext_lazy("看街道概览，催办、督办，重新派单"),
@@ -84,7 +88,7 @@ ROLES = (
         "office-1",
         "reports:office",
     ),
-    Role(
+    DemoRole(
         "callback",
         gettext_lazy("回访员"),
         gettext_lazy("拨打电话，登记回访：解决没有"),
@@ -92,7 +96,7 @@ ROLES = (
         "callback",
         "voice:calls",
     ),
-    Role(
+    DemoRole(
         "steward",
         gettext_lazy("管理员"),
         gettext_lazy("管理账号与权限，补发密码"),
@@ -103,7 +107,7 @@ ROLES = (
 )
 
 
-def demo_only(view: View) -> View:
+def require_demo_mode(view: View) -> View:
     """Decorate a view so that it responds with 404 outside demo mode."""
 
     @wraps(view)
@@ -115,33 +119,33 @@ def demo_only(view: View) -> View:
     return demo_view
 
 
-def need_demo() -> build.Built:
+def get_built_demo_or_404() -> build.DemoInfo:
     """Return the description of the built demo, or raise Http404 if none was built."""
-    built = build.found()
+    built = build.find_demo_info()
     if built is None:
         raise Http404
     return built
 
 
-def slip_story() -> str:
+def choose_receipt_story() -> str:
     """Choose the demo story whose receipt the visitor holds, preferring one that awaits evaluation."""
     for story in SLIP_STORIES:
-        if Matter.objects.filter(thread__number=telling.number_of(story), phase__in=JUDGING).exists():
+        if Matter.objects.filter(thread__number=telling.get_story_number(story), phase__in=JUDGING).exists():
             return story
     return SLIP_STORIES[-1]
 
 
-def slip_of(story: str) -> tuple[str, str]:
+def get_story_receipt(story: str) -> tuple[str, str]:
     """Return the reference number and the secret of a demo story's receipt."""
-    number = telling.number_of(story)
+    number = telling.get_story_number(story)
     if not number:
         raise Http404
-    return number, derive_receipt_secret(number, form_key(story))
+    return number, derive_receipt_secret(number, build_story_form_token(story))
 
 
-def card_and_pin() -> tuple[Card, str] | None:
+def find_demo_card_and_pin() -> tuple[Card, str] | None:
     """Return one of the demo's neighbour cards with its PIN, which is known only in the demo."""
-    for community, pin in year.CARDS.items():
+    for community, pin in year.CARD_PINS.items():
         card = Card.objects.filter(person__place_path__contains=f"/{community}/", revoked_at=None).first()
         if card is not None:
             return card, pin
@@ -149,11 +153,11 @@ def card_and_pin() -> tuple[Card, str] | None:
 
 
 @declare_page_access(everybody=True)
-@demo_only
-def start(request: Request) -> HttpResponse:
+@require_demo_mode
+def show_demo_start(request: Request) -> HttpResponse:
     """Show the demo's roles, with the credentials that each needs."""
-    built = need_demo()
-    number, secret = slip_of(slip_story())
+    built = get_built_demo_or_404()
+    number, secret = get_story_receipt(choose_receipt_story())
     english, today = is_english_active(), timezone.localdate()
     context = {
         "built": built,
@@ -161,25 +165,29 @@ def start(request: Request) -> HttpResponse:
         "roles": ROLES,
         "number": number,
         "secret": secret,
-        "card": card_and_pin(),
+        "card": find_demo_card_and_pin(),
         "password": PASSWORD,
-        "days": {name: today - timedelta(days=ago) for name, ago in AGO.items()},
-        "town": svg(built.seed, _("百果街道的地图，全部是编出来的"), english=english),
+        "days": {name: today - timedelta(days=ago) for name, ago in ELECTION_DAYS_AGO.items()},
+        "town": render_town_svg(built.seed, _("百果街道的地图，全部是编出来的"), english=english),
     }
     return render(request, "project/start.html", context)
 
 
 @declare_page_access(everybody=True, post=True)
-@demo_only
-def step(request: Request, role: str) -> HttpResponse:
+@require_demo_mode
+def enter_demo_role(request: Request, role: str) -> HttpResponse:
     """Sign in as a demo role; a GET only redirects to the start page."""
-    need_demo()
+    get_built_demo_or_404()
     if request.method != "POST":
         return redirect("demo")
     chosen = next((one for one in ROLES if one.key == role), None)
     if chosen is None:
         raise Http404
-    special: dict[str, Callable[[Request], HttpResponse]] = {SLIP: _with_slip, CARD: _with_card, KEEPER: _as_keeper}
+    special: dict[str, Callable[[Request], HttpResponse]] = {
+        SLIP: _enter_as_receipt_holder,
+        CARD: _enter_as_card_holder,
+        KEEPER: _enter_as_library_keeper,
+    }
     if role in special:
         return special[role](request)
     login = Login.objects.filter(username=chosen.username, is_active=True).first()
@@ -189,15 +197,15 @@ def step(request: Request, role: str) -> HttpResponse:
     return redirect(chosen.to)
 
 
-def _with_slip(request: Request) -> HttpResponse:
-    number, _secret = slip_of(slip_story())
+def _enter_as_receipt_holder(request: Request) -> HttpResponse:
+    number, _secret = get_story_receipt(choose_receipt_story())
     auth.logout(request)
     remember_receipt(request, number)
     return redirect("voice:slip", number=number)
 
 
-def _with_card(request: Request) -> HttpResponse:
-    found = card_and_pin()
+def _enter_as_card_holder(request: Request) -> HttpResponse:
+    found = find_demo_card_and_pin()
     login = Login.objects.filter(person=found[0].person).first() if found else None
     if login is None:
         raise Http404
@@ -205,7 +213,7 @@ def _with_card(request: Request) -> HttpResponse:
     return redirect("home")
 
 
-def _as_keeper(request: Request) -> HttpResponse:
+def _enter_as_library_keeper(request: Request) -> HttpResponse:
     login = Login.objects.filter(person__offices__group__key=borrowing.KEEPERS).first()
     if login is None:
         raise Http404

@@ -18,35 +18,35 @@ LOGIN = "steward"
 ROLE = "steward"
 
 
-def add_parser(commands: Any) -> None:
+def add_steward_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
     one.add_argument("name", help="her name, as colleagues see it")
     one.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")
     one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district, on an empty installation")
     one.add_argument("--code", default="", metavar="CODE", help="its code of 2 to 8 capital letters, on an empty one")
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_steward_command)
 
 
-def run(args: argparse.Namespace) -> int:
+def run_steward_command(args: argparse.Namespace) -> int:
     """Print an administrator's one-time password; return 0 on success and 2 on refusal."""
     prepare()
     from django.conf import settings  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.project.serving.obstacles import behind  # noqa: PLC0415
+    from mulin.project.serving.obstacles import count_pending_migrations  # noqa: PLC0415
 
-    if behind():
+    if count_pending_migrations():
         sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
         return 2
     try:
-        login, password = let_in(
+        login, password = create_or_reset_admin(
             name=args.name, username=args.login, street_name=args.street, code=args.code, now=timezone.now()
         )
     except Refusal as refusal:
         sys.stderr.write(f"{refusal}\n")
         return 2
-    origin = addresses.origin(os.environ.get("MULIN_HOSTS", ""), https=settings.HTTPS)
+    origin = addresses.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=settings.HTTPS)
     sys.stdout.write(
         f"登录名 login     {login}\n第一个密码 first password  {password}\n"
         f"七天内打开 {origin}/in/staff/ ，换成自己的密码，再用手机设验证码。这个密码只显示这一次。\n"
@@ -55,7 +55,7 @@ def run(args: argparse.Namespace) -> int:
     return 0
 
 
-def let_in(*, name: str, username: str, street_name: str, code: str, now: datetime) -> tuple[str, str]:
+def create_or_reset_admin(*, name: str, username: str, street_name: str, code: str, now: datetime) -> tuple[str, str]:
     """Create or reset an administrator's account; return its username and initial password.
 
     On an empty installation the sub-district is created first. An existing administrator gets a new initial
@@ -73,7 +73,7 @@ def let_in(*, name: str, username: str, street_name: str, code: str, now: dateti
     from mulin.project.checklist.progress import begin_setup  # noqa: PLC0415
 
     with transaction.atomic():
-        street = ensure_street(street_name, code, now)
+        street = get_or_create_street(street_name, code, now)
         if not Login.objects.exists():
             begin_setup(now=now)
         known = Login.objects.filter(username=username).first()
@@ -88,7 +88,7 @@ def let_in(*, name: str, username: str, street_name: str, code: str, now: dateti
         return known.username, actions.issue_initial_password(known, by=SYSTEM, now=now)
 
 
-def ensure_street(name: str, code: str, now: datetime) -> Place:
+def get_or_create_street(name: str, code: str, now: datetime) -> Place:
     """Return the sub-district, creating it on an empty installation."""
     from django.utils.translation import gettext as _  # noqa: PLC0415
 

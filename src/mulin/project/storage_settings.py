@@ -14,9 +14,9 @@ from django.core.exceptions import ImproperlyConfigured
 
 FILE_SYSTEM: dict[str, Any] = {"BACKEND": "mulin.core.storage.filesystem.DurableFileSystemStorage"}
 REQUIRED = ("MULIN_S3_ENDPOINT", "MULIN_S3_BUCKET", "MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY")
-NAMES = (*REQUIRED, "MULIN_S3_PREFIX", "MULIN_S3_REGION", "MULIN_S3_ADDRESSING", "MULIN_S3_CA_FILE")
+S3_VARIABLES = (*REQUIRED, "MULIN_S3_PREFIX", "MULIN_S3_REGION", "MULIN_S3_ADDRESSING", "MULIN_S3_CA_FILE")
 FOLDER = "files"  # below the prefix, so that a street without a prefix does not list the others' files
-FORMS = {
+VALUE_PATTERNS = {
     "MULIN_S3_BUCKET": (r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]", "mulin-files"),
     "MULIN_S3_PREFIX": (rf"(?!(.*/)?{FOLDER}(/|$))([\w-]+(/[\w-]+)*)?", "beigang"),
     "MULIN_S3_REGION": (r"([a-zA-Z0-9]+(-[a-zA-Z0-9]+)*)?", "cn-north-1"),
@@ -24,7 +24,7 @@ FORMS = {
 }
 
 
-def read_storage(environ: Mapping[str, str]) -> dict[str, Any]:
+def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
     """Build the default storage's settings: the file system, unless an object store is configured.
 
     Raises
@@ -35,15 +35,17 @@ def read_storage(environ: Mapping[str, str]) -> dict[str, Any]:
     given = {name: text.strip() for name, text in environ.items() if name.startswith("MULIN_S3") and text.strip()}
     if not given:
         return FILE_SYSTEM
-    if unknown := ", ".join(sorted(set(given) - set(NAMES))):
-        _refuse(f"没有 {unknown} 这个设置。", f"Unknown setting {unknown}. There are: {', '.join(NAMES)}.")
+    if unknown := ", ".join(sorted(set(given) - set(S3_VARIABLES))):
+        _raise_config_error(
+            f"没有 {unknown} 这个设置。", f"Unknown setting {unknown}. There are: {', '.join(S3_VARIABLES)}."
+        )
     if missing := ", ".join(name for name in REQUIRED if name not in given):
-        _refuse(f"对象存储没有设全，还要 {missing}。", f"The object store also needs {missing}.")
-    values = dict.fromkeys(NAMES, "") | given
+        _raise_config_error(f"对象存储没有设全，还要 {missing}。", f"The object store also needs {missing}.")
+    values = dict.fromkeys(S3_VARIABLES, "") | given
     values["MULIN_S3_PREFIX"] = values["MULIN_S3_PREFIX"].strip("/")
-    _check_forms(values)
+    _validate_s3_values(values)
     if not (find_spec("storages") and find_spec("boto3")):
-        _refuse(
+        _raise_config_error(
             "设了对象存储，但是没有装它要用的库。请运行：pip install 'mulin[s3]'",
             "An object store is set, but its libraries are missing. Run: pip install 'mulin[s3]'",
         )
@@ -62,27 +64,33 @@ def read_storage(environ: Mapping[str, str]) -> dict[str, Any]:
     }
 
 
-def _check_forms(values: Mapping[str, str]) -> None:
+def _validate_s3_values(values: Mapping[str, str]) -> None:
     wrong = [
-        (name, example) for name, (form, example) in FORMS.items() if not re.fullmatch(form, values[name], re.ASCII)
+        (name, example)
+        for name, (form, example) in VALUE_PATTERNS.items()
+        if not re.fullmatch(form, values[name], re.ASCII)
     ]
-    if not _is_endpoint(values["MULIN_S3_ENDPOINT"]):
+    if not _is_valid_endpoint(values["MULIN_S3_ENDPOINT"]):
         wrong.append(("MULIN_S3_ENDPOINT", "https://store.example.cn:8333"))
     for name, example in wrong:
-        _refuse(f"{name} 看不懂，要像 {example} 这样写。", f"{name} cannot be used; write it like {example}.")
+        _raise_config_error(
+            f"{name} 看不懂，要像 {example} 这样写。", f"{name} cannot be used; write it like {example}."
+        )
     for name in ("MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY"):
         if not re.fullmatch(r"[!-~]+", values[name]):
-            _refuse(f"{name} 里有空格或者全角字，请重新抄一遍。", f"{name} holds a space or a non-ASCII character.")
+            _raise_config_error(
+                f"{name} 里有空格或者全角字，请重新抄一遍。", f"{name} holds a space or a non-ASCII character."
+            )
     if values["MULIN_S3_CA_FILE"] and not Path(values["MULIN_S3_CA_FILE"]).is_file():
-        _refuse("MULIN_S3_CA_FILE 指的文件不存在。", "MULIN_S3_CA_FILE names no file.")
+        _raise_config_error("MULIN_S3_CA_FILE 指的文件不存在。", "MULIN_S3_CA_FILE names no file.")
 
 
-def _is_endpoint(text: str) -> bool:
+def _is_valid_endpoint(text: str) -> bool:
     with suppress(ValueError):
         host = r"(\[[0-9a-fA-F:]+\]|[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?)"
         return bool(re.fullmatch(rf"https?://{host}(:\d+)?/?", text)) and urlsplit(text).port != 0
     return False
 
 
-def _refuse(chinese: str, english: str) -> NoReturn:
+def _raise_config_error(chinese: str, english: str) -> NoReturn:
     raise ImproperlyConfigured(f"{chinese}\n{english}")

@@ -20,11 +20,11 @@ from mulin.core.records.models import Day, Entry
 from mulin.core.records.writing import REGISTER, build_entry_hash_input, format_chain_timestamp
 
 COLUMNS = "seq, number, verb, actor, behalf, at, payload, previous, hash"
-Row = tuple[int, str, str, str, str, str, str, str, str]
+EntryRow = tuple[int, str, str, str, str, str, str, str, str]
 
 
 @dataclass(frozen=True)
-class Outcome:
+class ChainCheck:
     """The verification result of one register: where its chain breaks, and the computed and printed codes."""
 
     broken_at: int | None
@@ -38,7 +38,7 @@ class Outcome:
 
 
 @dataclass(frozen=True)
-class Tampering:
+class TamperingResult:
     """One word changed in a copy of the register, with the verification of the original and both forgeries."""
 
     number: str
@@ -47,12 +47,12 @@ class Tampering:
     after: str
     entries: int
     day: Day
-    original: Outcome
-    clumsy: Outcome
-    clever: Outcome
+    original: ChainCheck
+    clumsy: ChainCheck
+    clever: ChainCheck
 
 
-def _copy(upto: int) -> sqlite3.Connection:
+def _copy_register_to_memory(upto: int) -> sqlite3.Connection:
     scratch = sqlite3.connect(":memory:")
     scratch.execute(
         "CREATE TABLE entry (seq INTEGER PRIMARY KEY, number, verb, actor, behalf, at, payload, previous, hash)"
@@ -69,11 +69,11 @@ def _copy(upto: int) -> sqlite3.Connection:
     return scratch
 
 
-def _rows(scratch: sqlite3.Connection, since: int = 0) -> Iterator[Row]:
+def _read_entry_rows(scratch: sqlite3.Connection, since: int = 0) -> Iterator[EntryRow]:
     yield from scratch.execute(f"SELECT {COLUMNS} FROM entry WHERE seq >= ? ORDER BY seq", (since,))  # noqa: S608
 
 
-def _hash(row: Row, previous: str) -> str:
+def _compute_entry_hash(row: EntryRow, previous: str) -> str:
     seq, number, verb, actor, behalf, at, payload, _previous, _stored = row
     text = build_entry_hash_input(
         seq=seq,
@@ -84,37 +84,41 @@ def _hash(row: Row, previous: str) -> str:
         at=datetime.fromisoformat(at),
         payload=payload,
     )
-    return canon.link(previous, text)
+    return canon.compute_chain_hash(previous, text)
 
 
-def _verify(scratch: sqlite3.Connection, day: Day, before: str) -> Outcome:
+def _verify_register_copy(scratch: sqlite3.Connection, day: Day, before: str) -> ChainCheck:
     """Check the copy's hash chain, then compute the day's check code from its head."""
     heads = json.loads(day.heads)
     broken, head = None, canon.GENESIS
-    for row in _rows(scratch):
+    for row in _read_entry_rows(scratch):
         _seq, previous, stored = row[0], row[7], row[8]
-        if broken is None and (previous != head or _hash(row, previous) != stored):
+        if broken is None and (previous != head or _compute_entry_hash(row, previous) != stored):
             broken = row[0]
         head = stored
     heads[REGISTER] = {"seq": heads[REGISTER]["seq"], "head": head}
-    return Outcome(broken, canon.code(build_daily_checksum_input(day.date, canon.dumps(heads), before)), day.code)
+    return ChainCheck(
+        broken,
+        canon.compute_check_code(build_daily_checksum_input(day.date, canon.to_canonical_json(heads), before)),
+        day.code,
+    )
 
 
-def _change(scratch: sqlite3.Connection, seq: int, word: str, other: str) -> None:
+def _replace_payload_word(scratch: sqlite3.Connection, seq: int, word: str, other: str) -> None:
     payload = scratch.execute("SELECT payload FROM entry WHERE seq = ?", (seq,)).fetchone()[0]
     scratch.execute("UPDATE entry SET payload = ? WHERE seq = ?", (payload.replace(word, other, 1), seq))
 
 
-def _rehash(scratch: sqlite3.Connection, since: int) -> None:
+def _recompute_hashes_from(scratch: sqlite3.Connection, since: int) -> None:
     """Recompute every hash from an entry on, as a clever forger would, so that the chain looks unbroken."""
-    rows = list(_rows(scratch, since))
+    rows = list(_read_entry_rows(scratch, since))
     head = rows[0][7]
     for row in rows:
-        previous, head = head, _hash(row, head)
+        previous, head = head, _compute_entry_hash(row, head)
         scratch.execute("UPDATE entry SET previous = ?, hash = ? WHERE seq = ?", (previous, head, row[0]))
 
 
-def tamper(number: str, *, verb: str, field: str, word: str, other: str) -> Tampering | None:
+def simulate_tampering(number: str, *, verb: str, field: str, word: str, other: str) -> TamperingResult | None:
     """Change a word in a scratch copy of a thread's entry and verify the result; None if no entry matches.
 
     Only the days up to the one sealed last are copied. The original is read and never written.
@@ -132,10 +136,10 @@ def tamper(number: str, *, verb: str, field: str, word: str, other: str) -> Tamp
         return None
     text = str(json.loads(entry.payload)[field])
     before = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
-    with closing(_copy(upto)) as scratch:
-        original = _verify(scratch, day, before)
-        _change(scratch, entry.seq, word, other)
-        clumsy = _verify(scratch, day, before)
-        _rehash(scratch, entry.seq)
-        clever = _verify(scratch, day, before)
-    return Tampering(number, entry.seq, text, text.replace(word, other, 1), upto, day, original, clumsy, clever)
+    with closing(_copy_register_to_memory(upto)) as scratch:
+        original = _verify_register_copy(scratch, day, before)
+        _replace_payload_word(scratch, entry.seq, word, other)
+        clumsy = _verify_register_copy(scratch, day, before)
+        _recompute_hashes_from(scratch, entry.seq)
+        clever = _verify_register_copy(scratch, day, before)
+    return TamperingResult(number, entry.seq, text, text.replace(word, other, 1), upto, day, original, clumsy, clever)

@@ -32,22 +32,22 @@ from mulin.project.imports import staging
 log = logging.getLogger(__name__)
 
 
-def tick(now: datetime) -> None:
+def run_minute_tick(now: datetime) -> None:
     """Apply all changes that are due by the clock: deadlines, reminders, seals, cleanup and nightly jobs."""
     with servers.hold_cross_server_lock(servers.TICK):
-        _do_what_is_due(now)
+        _apply_due_changes(now)
 
 
-def _sweep_files(now: datetime) -> None:
+def _delete_expired_files(now: datetime) -> None:
     """Delete expired uploads, ignoring a store outage so that deadlines and seals are not held up."""
     try:
         uploading.sweep_recordings(now=now)
-        staging.sweep(now=now)
+        staging.delete_expired_uploads(now=now)
     except StorageUnavailable as error:
         log.warning("files were not swept: %s", error)
 
 
-def _do_what_is_due(now: datetime) -> None:
+def _apply_due_changes(now: datetime) -> None:
     departures.end_rows_of_departed_people(now=now)
     enrolling.create_guests_for_bare_names(now=now)
     judging.close_evaluation_windows(now=now)
@@ -65,7 +65,7 @@ def _do_what_is_due(now: datetime) -> None:
     seal_pending_access_log(now=now)
     limits.delete_expired_rate_limits(now=now)
     reencrypt_identity_numbers()
-    _sweep_files(now)
+    _delete_expired_files(now)
     asking.reset_far_future_jobs(now=now)
     asking.delete_old_jobs(now=now)
     reviewing.publish_scheduled_articles(now=now)
@@ -76,5 +76,5 @@ def _do_what_is_due(now: datetime) -> None:
     record_missing_daily_checksums(to_local_date(now), now=now)
     places.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
     watching.check_arrangements(now=now)
-    nightly.ask_due(now)
-    reading.ask_due(now)
+    nightly.queue_due_nightly_jobs(now)
+    reading.queue_hourly_poll(now)

@@ -26,13 +26,13 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.queries import find_latest_sealed_day
 from mulin.core.records.writing import EntryData, load_thread_entries, parse_entry_rows
 from mulin.project.demo.parking import MOTION
-from mulin.project.demo.stories import Step, Story, flagship
-from mulin.project.start import demo_only, need_demo, slip_of
-from mulin.project.tamper import Tampering
-from mulin.project.tamper import tamper as try_it
-from mulin.project.tour_form import build_scene
+from mulin.project.demo.stories import Story, StoryStep, get_tour_story
+from mulin.project.start import get_built_demo_or_404, get_story_receipt, require_demo_mode
+from mulin.project.tamper import TamperingResult
+from mulin.project.tamper import simulate_tampering as try_it
+from mulin.project.tour_form import build_form_scene
 
-VERBS = {
+EVENT_TYPE_BY_STEP = {
     "accept": "accepted",
     "promise": "promised",
     "progress": "progress",
@@ -45,7 +45,7 @@ WORD, OTHER, WORD_EN, OTHER_EN = "焊上", "绑好", "weld", "tie up"
 
 
 @dataclass(frozen=True)
-class Moment:
+class TourStep:
     """A step of the demo story as recorded in the register, in both languages."""
 
     at: datetime
@@ -59,10 +59,10 @@ class Moment:
     caption_en: str = ""
 
 
-def _moment(step: Step, row: Entry, line: EntryData, photos: dict[str, Attachment]) -> Moment:
+def _build_tour_step(step: StoryStep, row: Entry, line: EntryData, photos: dict[str, Attachment]) -> TourStep:
     name = "what" if step.do == "promise" else "text"
     kept = tuple(photos[name] for name in line.payload.get("photos", ()) if name in photos)
-    return Moment(
+    return TourStep(
         line.at,
         row.seq,
         str(line.payload.get(name) or line.payload.get("reason") or ""),
@@ -74,24 +74,24 @@ def _moment(step: Step, row: Entry, line: EntryData, photos: dict[str, Attachmen
     )
 
 
-def moments(story: Story, matter: Matter) -> dict[str, list[Moment]]:
+def collect_tour_steps(story: Story, matter: Matter) -> dict[str, list[TourStep]]:
     """Pair a demo story's steps with their register entries, grouped by kind of step."""
     rows = list(Entry.objects.filter(thread=matter.thread).order_by("seq"))
     photos = {row.sha256: row for row in Attachment.objects.filter(thread=matter.thread, audience=Attachment.PUBLIC)}
     lines: dict[str, Iterator[tuple[Entry, EntryData]]] = {
         verb: iter([pair for pair in zip(rows, parse_entry_rows(rows), strict=True) if pair[1].verb == verb])
-        for verb in VERBS.values()
+        for verb in EVENT_TYPE_BY_STEP.values()
     }
-    found: dict[str, list[Moment]] = defaultdict(list)
+    found: dict[str, list[TourStep]] = defaultdict(list)
     for step in story.steps:
-        pair = next(lines[VERBS[step.do]], None) if step.do in VERBS else None
+        pair = next(lines[EVENT_TYPE_BY_STEP[step.do]], None) if step.do in EVENT_TYPE_BY_STEP else None
         if pair is not None:
-            found[step.do].append(_moment(step, *pair, photos))
+            found[step.do].append(_build_tour_step(step, *pair, photos))
     return found
 
 
 @dataclass(frozen=True)
-class Council:
+class CouncilScene:
     """The tour's meeting that lost its quorum, in both languages, and the resolution passed a week later."""
 
     number: str
@@ -103,7 +103,7 @@ class Council:
     voices: int
 
 
-def council() -> Council | None:
+def build_council_scene() -> CouncilScene | None:
     """Build the tour's scene of the parking meeting from its entries; None if the demo has no such meeting."""
     spoke = Matter.objects.filter(thread__number=OuterRef("matters__number")).values("speaker_count")[:1]
     row = (
@@ -125,17 +125,17 @@ def council() -> Council | None:
         with override(language):
             words[language] = describe_missing_quorum(before.procedure, before, after.broken[0].at)
     units = {seat.unit for seat in after.seats.values() if seat.unit}
-    return Council(row.meeting.thread.number, words["zh-hans"], words["en"], len(units), vote, row, row.voices)
+    return CouncilScene(row.meeting.thread.number, words["zh-hans"], words["en"], len(units), vote, row, row.voices)
 
 
-def _context(request: Request, tampering: Tampering | None) -> dict[str, object]:
-    story = flagship()
-    number, secret = slip_of(story.key)
+def _build_tour_context(request: Request, tampering: TamperingResult | None) -> dict[str, object]:
+    story = get_tour_story()
+    number, secret = get_story_receipt(story.key)
     voice = Voice.objects.select_related("thread", "words", "speaker", "place").filter(thread__number=number).first()
     matter = Matter.objects.select_related("thread", "holder", "place").filter(thread__number=number).first()
     if voice is None or matter is None or not voice.words_public:
         raise Http404
-    told = moments(story, matter)
+    told = collect_tour_steps(story, matter)
     judged = list(Evaluation.objects.filter(matter=matter).select_related("comment").order_by("at"))
     link = request.build_absolute_uri(reverse("voice:thread", args=[number]))
     return {
@@ -150,26 +150,26 @@ def _context(request: Request, tampering: Tampering | None) -> dict[str, object]
         "qr": qr(link, number),
         "day": find_latest_sealed_day(),
         "tampering": tampering,
-        "council": council(),
-        "sheet": build_scene(),
+        "council": build_council_scene(),
+        "sheet": build_form_scene(),
         "words": (WORD, OTHER, WORD_EN, OTHER_EN),
     }
 
 
 @declare_page_access(everybody=True)
-@demo_only
-def tour(request: Request) -> HttpResponse:
+@require_demo_mode
+def show_tour(request: Request) -> HttpResponse:
     """Show the one-minute tour of the demo."""
-    return render(request, "project/tour.html", _context(request, None))
+    return render(request, "project/tour.html", _build_tour_context(request, None))
 
 
 @declare_page_access(everybody=True, post=True)
-@demo_only
-def tamper(request: Request) -> HttpResponse:
+@require_demo_mode
+def show_tampering_demo(request: Request) -> HttpResponse:
     """Change one word in a scratch copy of the register and show the verification; nothing is stored."""
     if request.method != "POST":
         return redirect("tour")
-    need_demo()
-    number, _secret = slip_of(flagship().key)
+    get_built_demo_or_404()
+    number, _secret = get_story_receipt(get_tour_story().key)
     tampering = try_it(number, verb="promised", field="what", word=WORD, other=OTHER)
-    return render(request, "project/tour.html", _context(request, tampering))
+    return render(request, "project/tour.html", _build_tour_context(request, tampering))

@@ -22,13 +22,15 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.project.demo.sheets import ALLOWANCE
-from mulin.project.start import demo_only, need_demo
+from mulin.project.start import get_built_demo_or_404, require_demo_mode
 
-SHOWN = frozenset({"name", "sex", "birth_date", "age"})  # anybody opens the tour, so no number and no door is read
+PUBLIC_FACTS = frozenset(
+    {"name", "sex", "birth_date", "age"}
+)  # anybody opens the tour, so no number and no door is read
 
 
 @dataclass(frozen=True)
-class Scene:
+class FormScene:
     """The first rows of the filled-in form, as the tour shows them."""
 
     title: str
@@ -37,7 +39,7 @@ class Scene:
     rows: list[list[str]]
 
 
-def _find_cast() -> tuple[RememberedForm, Login, Place] | None:
+def _find_demo_form_and_worker() -> tuple[RememberedForm, Login, Place] | None:
     """Return the demo's form, its worker and the community; None if a visitor has removed one of them."""
     form = RememberedForm.objects.filter(title=ALLOWANCE).order_by("pk").first()
     login = Login.objects.filter(username="gh-worker", is_active=True).first()
@@ -45,9 +47,9 @@ def _find_cast() -> tuple[RememberedForm, Login, Place] | None:
     return (form, login, first.place) if form and form.blank and login and first else None
 
 
-def build_scene() -> Scene | None:
+def build_form_scene() -> FormScene | None:
     """Fill in the demo's saved allowance form as its worker would today."""
-    if (cast := _find_cast()) is None:
+    if (cast := _find_demo_form_and_worker()) is None:
         return None
     (form, login, place), now = cast, timezone.now()
     viewer, data, whole = (
@@ -56,7 +58,7 @@ def build_scene() -> Scene | None:
         FormSetup.load(form.setup),
     )
     setup = replace(
-        whole, slots={key: one if one.fact in SHOWN else SlotAssignment() for key, one in whole.slots.items()}
+        whole, slots={key: one if one.fact in PUBLIC_FACTS else SlotAssignment() for key, one in whole.slots.items()}
     )
     day = propose_date_after_fill(None, list_completed_fills(form, place).first(), now)
     opened = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, day, viewer, now)
@@ -66,22 +68,22 @@ def build_scene() -> Scene | None:
             str(number)
             if whole.get(slot).source == SERIAL
             else format_cell_value(slot, line.cells[slot.key])
-            or "******" * bool(whole.get(slot).fact not in {"", *SHOWN})
+            or "******" * bool(whole.get(slot).fact not in {"", *PUBLIC_FACTS})
             for slot in columns
         ]
         for number, line in enumerate(plan.lines[:SHOWN_ROWS], 1)
     ]
-    return Scene(form.title, len(plan.lines), [slot.label for slot in columns], rows) if rows else None
+    return FormScene(form.title, len(plan.lines), [slot.label for slot in columns], rows) if rows else None
 
 
 @declare_page_access(everybody=True, post=True)
-@demo_only
-def fill(request: Request) -> HttpResponse:
+@require_demo_mode
+def start_demo_form_fill(request: Request) -> HttpResponse:
     """Sign in as the demo's worker and start filling in the form; a GET only redirects to the tour."""
     if request.method != "POST":
         return redirect("tour")
-    need_demo()
-    if (cast := _find_cast()) is None:
+    get_built_demo_or_404()
+    if (cast := _find_demo_form_and_worker()) is None:
         raise Http404
     (form, login, place), now = cast, timezone.now()
     sign_in_as_demo_user(request, login)

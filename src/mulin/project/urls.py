@@ -7,13 +7,13 @@ from django.urls import URLPattern, URLResolver, include, path, re_path
 from mulin.apps.privacy import views as privacy
 from mulin.portal import figures, home, paper, register, search, tasks
 from mulin.portal.todo.page import show_todo_page
-from mulin.project.installing.views import open_first_login
+from mulin.project.installing.views import create_first_admin
 
 urlpatterns: list[URLPattern | URLResolver] = [
     path("", home.show_home_page, name="home"),
     path("desk/", show_todo_page, name="desk"),
     path("desk/tasks/", tasks.list_viewer_tasks, name="tasks"),
-    path("in/first/", open_first_login, name="first-steward"),
+    path("in/first/", create_first_admin, name="first-steward"),
     path("privacy/", privacy.show_privacy_notice, name="privacy"),
     path("search/", search.show_search_results, name="search"),
     path("paper/", paper.list_paper_forms, name="paper"),

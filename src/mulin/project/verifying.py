@@ -10,22 +10,22 @@ from mulin.core import measuring
 from mulin.core.records import checks, days, file_checks
 from mulin.core.records.queries import compare_day_with_register
 
-WIDTH = 30
+PROGRESS_BAR_WIDTH = 30
 
 
-def bar(name: str, done: int, size: int) -> None:
+def print_progress_bar(name: str, done: int, size: int) -> None:
     """Print a progress bar to stderr if it is a terminal."""
     if not sys.stderr.isatty():
         return
-    part = WIDTH if not size else min(WIDTH, WIDTH * done // size)
-    sys.stderr.write(f"\r{name:10} [{'█' * part}{' ' * (WIDTH - part)}] {done}/{size} ")
+    part = PROGRESS_BAR_WIDTH if not size else min(PROGRESS_BAR_WIDTH, PROGRESS_BAR_WIDTH * done // size)
+    sys.stderr.write(f"\r{name:10} [{'█' * part}{' ' * (PROGRESS_BAR_WIDTH - part)}] {done}/{size} ")
     sys.stderr.flush()
 
 
-def verify(code: str = "") -> int:
+def run_register_verification(code: str = "") -> int:
     """Run all register checks, and compare a printed daily code if given; return 0 if clean, else 1."""
     found = 0
-    for finding in checks.run_integrity_checks(bar):
+    for finding in checks.run_integrity_checks(print_progress_bar):
         found += 1
         print(f"\n✗ {finding.where}:{finding.what}")  # noqa: T201
     if sys.stderr.isatty():

@@ -12,7 +12,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from mulin.project.imports import collective_words
-from mulin.project.imports.command import add_parser
+from mulin.project.imports.command import add_list_import_parsers
 from mulin.project.imports.models import Import
 from tests.apps.collective.village import acting, file
 from tests.project.imports import answering
@@ -45,12 +45,12 @@ def test_the_kind_of_an_asset_is_its_last_word():
         "shop": "商铺用房 门面房",
         "pond": "坑塘水面 鱼塘",
     }
-    assert {kind: {collective_words.kind(word, "") for word in words.split()} for kind, words in kinds.items()} == {
-        kind: {kind} for kind in kinds
-    }
+    assert {
+        kind: {collective_words.parse_asset_kind(word, "") for word in words.split()} for kind, words in kinds.items()
+    } == {kind: {kind} for kind in kinds}
     for word in ("地毯", "园艺", "说不上来"):
         with pytest.raises(Refusal):
-            collective_words.kind(word, "")
+            collective_words.parse_asset_kind(word, "")
 
 
 @verified
@@ -209,7 +209,7 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
 
 def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys):
     parser, path = argparse.ArgumentParser(), tmp_path / "表.csv"
-    add_parser(parser.add_subparsers(required=True))
+    add_list_import_parsers(parser.add_subparsers(required=True))
 
     def run(text, *options):
         path.write_text(text)

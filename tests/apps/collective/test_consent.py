@@ -21,7 +21,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import queries as sittings
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from mulin.project.verifying import verify
+from mulin.project.verifying import run_register_verification
 from tests.apps.collective.village import acting, day, sign
 from tests.browsers import signed_in
 
@@ -82,7 +82,7 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
         row.resolution, row.decided_on, row.in_force_on = number, day(140), day(120)
         payouts.allocate_portions(held, row)
         held.save_with_entry(row, "allowed", resolution=number)
-    assert verify() == 0
+    assert run_register_verification() == 0
     assert f"· {row.thread.number}:凭决议 {number}（“今年不分红”）" in capsys.readouterr().out
     assert Payout.objects.get().state == "decided"
 

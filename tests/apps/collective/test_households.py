@@ -15,9 +15,9 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
 from mulin.core.refusals import Refusal
 from mulin.project.imports import history
-from mulin.project.imports.lists import KINDS, ask_questions, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.apps.collective.village import acting, day
 
 pytestmark = pytest.mark.usefixtures("_verified")
@@ -34,15 +34,15 @@ ROLL = f"""序号,户号,姓名,与户主关系,出生日期,住址,股数,银�
 
 def bring(village, text, **answers):
     """Answer each question with the first of the given values that it offers."""
-    kind, sheet, how = KINDS["stakes"], read(text.encode()), acting(170)
+    kind, sheet, how = IMPORT_TYPES["stakes"], read_spreadsheet(text.encode()), acting(170)
     asking = {"by": how["by"], "community": village.place}
-    asked = ask_questions(kind, sheet, guess(kind.fields, sheet.head), **asking).asked
+    asked = prepare_import_draft(kind, sheet, guess_column_mapping(kind.fields, sheet.head), **asking).asked
     given = {key: one for key, it in asked.items() for one in answers.values() if it.question.find_choice(one)}
-    draft = ask_questions(kind, sheet, guess(kind.fields, sheet.head), given=given, **asking)
+    draft = prepare_import_draft(kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given, **asking)
     assert [key for key, one in draft.asked.items() if not one.answer] == []
-    source = history.begin(kind="stakes", name="表", data=text.encode(), **how)
-    plan = bring_in(kind, draft.sheet, draft.mapped, community=village.place, leave_out=True, source=source, **how)
-    history.finish(source)
+    source = history.create_import_record(kind="stakes", name="表", data=text.encode(), **how)
+    plan = import_list(kind, draft.sheet, draft.mapped, community=village.place, leave_out=True, source=source, **how)
+    history.mark_import_done(source)
     return plan.new, plan.same, [one.what for one in plan.problems]
 
 

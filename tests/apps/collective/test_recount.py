@@ -52,7 +52,10 @@ class Recount:
             self.void |= verb == "contract_called_off"
             for line in fact.get("lines", ()):
                 what, about = words[line["id"]]
-                assert hashlib.sha256(canon.dumps([line["id"], what, about]).encode()).hexdigest() == line["words"]
+                assert (
+                    hashlib.sha256(canon.to_canonical_json([line["id"], what, about]).encode()).hexdigest()
+                    == line["words"]
+                )
                 self.paid[iso(about)] += line["fen"] if line["in"] else -line["fen"]
 
     def walk_periods(self):

@@ -123,12 +123,12 @@ def fen(text):
             for text in ("每两年递增500元", "每2年500元", "500元/2年")
         ),
         (measures.parse_rent_increase, "每年增加0.1万元", (0, 1, 1000_00)),
-        *((lambda text: collective_words.kind(text, ""), *one) for one in KINDS.items()),
-        (collective_words.found, "协商（未经招标）", "agreed"),
-        *((collective_words.households, text, False) for text in ("非家庭承包", "家庭农场租赁")),
-        (collective_words.months, "一年一交", 12),
-        (collective_words.months, "每半年支付一次", 6),
-        (collective_words.months, "一次性缴纳", 0),
+        *((lambda text: collective_words.parse_asset_kind(text, ""), *one) for one in KINDS.items()),
+        (collective_words.parse_tenant_selection, "协商（未经招标）", "agreed"),
+        *((collective_words.is_household_contract, text, False) for text in ("非家庭承包", "家庭农场租赁")),
+        (collective_words.parse_payment_interval, "一年一交", 12),
+        (collective_words.parse_payment_interval, "每半年支付一次", 6),
+        (collective_words.parse_payment_interval, "一次性缴纳", 0),
     ],
 )
 def test_what_is_clear_is_read(read, text, meant):
@@ -146,7 +146,7 @@ def test_what_is_clear_is_read(read, text, meant):
         ),
         (measures.parse_shares, "-1"),
         *((measures.parse_rent_increase, text) for text in ("每两三年500元", "每月100元", "每年500")),
-        *((collective_words.found, text) for text in ("非公开招标", "未通过平台")),
+        *((collective_words.parse_tenant_selection, text) for text in ("非公开招标", "未通过平台")),
         (lambda text: measures.parse_yearly_rent(text, "租金"), "1500"),
         (lambda text: measures.parse_yearly_rent(text, "租金（元/亩/年）"), "800"),
         (lambda text: measures.parse_yearly_rent(text, "年租金（万元/亩）"), "0.8"),

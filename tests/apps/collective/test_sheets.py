@@ -23,7 +23,7 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     assert (plan.new, plan.changed, plan.same) == (0, 1, 8)
     assert "老小学" in plan.notes[0]
     gone = Asset.objects.get(missing_on__isnull=False)
-    undoing.undo(village.source, **acting())
+    undoing.undo_whole_import(village.source, **acting())
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
     assert Asset.objects.get(code="Z04").fen == 92_500_00
     assets.set_asset_state(books=village.books, assets=[gone], state="gone", note="拆了", **acting())
@@ -68,7 +68,7 @@ def test_earlier_contracts_come_in_as_they_are_once(village):
     plan = village.bring("contracts", HEAD + LEASE + LEASE.replace("1500", "15") + LEASE.replace("荷香商店", "别家"))
     assert plan.same == 1
     assert [row.thread.number in one.what for one in plan.problems] == [True, True]
-    undoing.undo(first, **acting())
+    undoing.undo_whole_import(first, **acting())
     assert Contract.objects.get().state == "dropped"
 
 
@@ -80,5 +80,5 @@ def test_members_are_found_among_the_residents(village):
     assert (plan.new, plan.same, [one.line for one in plan.problems]) == (2, 1, [3, 4])
     assert Stake.objects.get(name="无名").person is None
     assert Stake.objects.get(name="荷四", person__place=village.doors[1]).account == "6200000000001234"
-    undoing.undo(village.source, **acting())
+    undoing.undo_whole_import(village.source, **acting())
     assert Stake.objects.count() == 4

@@ -23,9 +23,9 @@ from mulin.core.places.models import Place
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 from mulin.project.imports import history
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.nouns import group
 
 PAPER = b"%PDF-1.4 %%EOF"
@@ -89,11 +89,13 @@ class Village:
 
     def bring(self, kind: str, data: str | bytes, ago: int = 0):
         data = data.encode() if isinstance(data, str) else data
-        sheet, how = read(data), acting(ago)
-        self.source = history.begin(kind=kind, name="表", data=data, **how)
-        mapped = guess(KINDS[kind].fields, sheet.head)
-        plan = bring_in(KINDS[kind], sheet, mapped, community=self.place, leave_out=True, source=self.source, **how)
-        history.finish(self.source)
+        sheet, how = read_spreadsheet(data), acting(ago)
+        self.source = history.create_import_record(kind=kind, name="表", data=data, **how)
+        mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
+        plan = import_list(
+            IMPORT_TYPES[kind], sheet, mapped, community=self.place, leave_out=True, source=self.source, **how
+        )
+        history.mark_import_done(self.source)
         return plan
 
     def write(self, asset: str, ago: int = 150, years: int = 3, **terms: Any) -> Contract:

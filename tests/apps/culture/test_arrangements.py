@@ -20,7 +20,7 @@ from mulin.core.people.actions import record_departure
 from mulin.core.people.guests import GuestDetails
 from mulin.core.records import owed
 from mulin.core.records.days import to_local_date
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import Class, at, room
 from tests.browsers import signed_in
 from tests.calls import ring, waiting_for
@@ -42,7 +42,7 @@ def course(world, hall):
 
 
 def tasks(world, now=None) -> list[str]:
-    tick(now := now or at(0, 11))
+    run_minute_tick(now := now or at(0, 11))
     return [task.text for task in owed.list_open_tasks(world.worker, now=now, only="culture.setback")]
 
 

@@ -14,7 +14,7 @@ from mulin.core.people.actions import add_person, merge_people, unmerge_people
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks, owed, retention
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import Class, at, neighbours
 from tests.apps.sharing.shelves import with_card
 from tests.browsers import signed_in
@@ -123,7 +123,7 @@ def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, 
     SignUp.objects.bulk_create(SignUp(name=name, **old) for name in ("李志强", "马兰"))
     come(desk, course, who="李志强")
     for _twice in range(2):
-        tick(at(0, 12))
+        run_minute_tick(at(0, 12))
     assert [row.person for row in course.standing("in")] == [world.wang, world.li, guests.list_guests().get()]
 
 

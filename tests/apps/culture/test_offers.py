@@ -11,7 +11,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import neighbours
 from tests.calls import ring, waiting_for
 from tests.figures import moment
@@ -46,7 +46,7 @@ class Outing:
         return self
 
     def states(self, when: str) -> list[str]:
-        tick(moment(when))
+        run_minute_tick(moment(when))
         return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
 
     def tasks(self, when: str) -> list[str]:
@@ -150,7 +150,7 @@ def course(world):
 def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, day, closes):
     dates.move_occasion(order=1, to=Outing.when(day), why="月份写错了", **course)
     assert Activity.objects.get().closes_at == moment(closes)
-    tick(moment(closes))
+    run_minute_tick(moment(closes))
     assert SignUp.objects.get().state == "in"
     assert not list(checks.run_integrity_checks())
 

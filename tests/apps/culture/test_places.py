@@ -15,7 +15,7 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import Class, at, card, neighbours, room
 from tests.calls import ring_everybody
 from tests.world import build
@@ -39,10 +39,10 @@ def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     course = Class(world.gh, by=world.worker, seats=20)
     course.sign(*people[:26])
     signing.sign_up_party(party=[people[26]], **course.how(by=card(people[26])))
-    tick(at(1, 17))
+    run_minute_tick(at(1, 17))
     assert (course.row.stage, len(course.standing("entered"))) == ("closed", 27)
     late = signing.sign_up_party(party=[world.wang], **course.how(1, 18))
-    tick(at(2, 0.1))
+    run_minute_tick(at(2, 0.1))
     assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
     assert lists.find_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
     assert [Notification.objects.filter(text__contains=word).count() for word in ("抽中了", "没有抽中")] == [20, 7]

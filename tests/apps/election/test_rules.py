@@ -93,7 +93,13 @@ def test_stored_versions_move_to_the_procedures_and_back():
     )
     second = replace(first, starts_on=date(2026, 6, 1), void="whole")
     rows = [
-        {"code": one.code, "starts_on": one.starts_on, "facts": canon.dumps(one.facts()), "set_by": "x", "set_at": now}
+        {
+            "code": one.code,
+            "starts_on": one.starts_on,
+            "facts": canon.to_canonical_json(one.facts()),
+            "set_by": "x",
+            "set_at": now,
+        }
         for one in (first, second)
     ]
     executor, others = MigrationExecutor(connection), ProcedureVersion.objects.count()

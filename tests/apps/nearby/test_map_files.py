@@ -178,8 +178,8 @@ def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None
     upload(office, SMALL)
     name = MapFile.objects.get().stored_as
     now = storage.list_files(name)[0].modified
-    staging.sweep(now=now + timedelta(hours=23))
+    staging.delete_expired_uploads(now=now + timedelta(hours=23))
     assert storage.read_file(name) == SMALL
-    staging.sweep(now=now + timedelta(hours=25))
+    staging.delete_expired_uploads(now=now + timedelta(hours=25))
     assert "请重新上传" in office.post(address(), {"do": "clip", "radius_km": "5"}).text
     assert "东湖路" in office.get(address()).text

@@ -29,7 +29,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines.typeset.newspaper import Photo as Shown
-from mulin.engines.typeset.newspaper import without
+from mulin.engines.typeset.newspaper import remove_photo_from_pdf
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
@@ -183,7 +183,7 @@ def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> Non
     assert taken.alt not in Client().get(page).content.decode()
     assert reds(issue) == 0
     assert Client().get(f"/photo/{old.uuid}/").status_code == 404
-    assert without(pdf, Shown(data=photo("red", (900, 600)), alt="x", caption="x")) == pdf
+    assert remove_photo_from_pdf(pdf, Shown(data=photo("red", (900, 600)), alt="x", caption="x")) == pdf
     coming.refresh_from_db()
     assert not coming.fresh, "what was laid out with the photo is not printed"
     assert "楼道灯亮了" in {piece.heading for piece in laid(coming).pieces}

@@ -89,7 +89,7 @@ def sealed(change: Any) -> bytes:
     whole = json.loads(files.dump_method_file(sent(), made=DAY))
     del whole["code"]
     change(whole)
-    return json.dumps(whole | {"code": canon.code(canon.dumps(whole))}).encode()
+    return json.dumps(whole | {"code": canon.compute_check_code(canon.to_canonical_json(whole))}).encode()
 
 
 def first(**changes: Any) -> Any:

@@ -75,7 +75,7 @@ def test_caption_and_name_leave_every_edition(world: World) -> None:
 def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> None:
     pictured(world)
     issue = printed(world)
-    with patch.object(taking_out, "spread", side_effect=BadSheet("稿件", "排不下")):
+    with patch.object(taking_out, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
     assert (issue.outputs.count(), issue.pictures.count()) == (0, 0)
     assert "某某家的灯" in Client().get("/newspaper/GH/1/").text

@@ -54,7 +54,7 @@ def test_a_cited_entry_that_is_not_there_or_another_is_named(one: Brief) -> None
         ([first[0], first[1], "0" * 64], f"引的台账第 {first[1]} 条（{first[0]}）不是公布时的那一条"),
     ]
     for row, what in changed:
-        Brief.objects.filter(pk=one.pk).update(figures=canon.dumps({**counted, "cited": [row, second]}))
+        Brief.objects.filter(pk=one.pk).update(figures=canon.to_canonical_json({**counted, "cited": [row, second]}))
         assert (one.thread.number, what) in found()
     entry = Entry.objects.get(seq=first[1])
     assert (entry.thread.number, entry.hash) == (first[0], first[2])

@@ -20,9 +20,9 @@ def town(seed: int, *, english: bool) -> list[MapCommunity]:
             area.plan.name_en if english else area.plan.name,
             n,
             "/rows/",
-            neighbourhood.polygon(area.outline),
+            neighbourhood.format_geojson_polygon(area.outline),
         )
-        for n, area in enumerate(layout.draw(seed).areas)
+        for n, area in enumerate(layout.generate_town_layout(seed).areas)
     ]
 
 

@@ -36,8 +36,8 @@ def test_without_outlines_or_buildings_there_is_no_map() -> None:
 @pytest.mark.parametrize("english", [False, True])
 def test_the_names_of_the_demo_do_not_lie_on_each_other(*, english: bool) -> None:
     regions = [
-        Region(area.plan.name_en if english else area.plan.name, neighbourhood.polygon(area.outline))
-        for area in layout.draw(1).areas
+        Region(area.plan.name_en if english else area.plan.name, neighbourhood.format_geojson_polygon(area.outline))
+        for area in layout.generate_town_layout(1).areas
     ]
     drawn = lay_out_pin_map(regions, [])
     assert drawn is not None

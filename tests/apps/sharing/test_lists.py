@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from mulin.apps.sharing.models import Copy, Item
 from mulin.project.imports import history, undoing
-from mulin.project.imports.lists import KINDS, bring_in
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.models import Import
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.apps.sharing.shelves import Town, sound
 from tests.project.imports import answering
 
@@ -24,10 +24,10 @@ LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 
 
 def bring(town: Town):
-    sheet, kind, how = read(LIST), KINDS["books"], {"by": town.world.worker, "now": town.now}
-    source = history.begin(kind="books", name="书.csv", data=LIST, **how)
-    plan = bring_in(kind, sheet, guess(kind.fields, sheet.head), leave_out=True, source=source, **how)
-    history.finish(source)
+    sheet, kind, how = read_spreadsheet(LIST), IMPORT_TYPES["books"], {"by": town.world.worker, "now": town.now}
+    source = history.create_import_record(kind="books", name="书.csv", data=LIST, **how)
+    plan = import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), leave_out=True, source=source, **how)
+    history.mark_import_done(source)
     return plan, source
 
 
@@ -40,7 +40,7 @@ def test_broken_rows_are_named_nothing_comes_twice_and_what_is_lent_stays(town: 
     assert (bring(town)[0].same, Copy.objects.count()) == (4, 5)
     lent = Copy.objects.get(barcode="0002")
     town.lend(lent, town.world.wang)
-    undoing.undo(source, by=town.world.worker, now=town.now)
+    undoing.undo_whole_import(source, by=town.world.worker, now=town.now)
     assert (list(Copy.objects.all()), list(Item.objects.all())) == ([lent], [lent.item])
     assert sound()
 
@@ -56,7 +56,7 @@ def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town:
     assert (counts, "借出去了" in lent, "哪一册" in which, "其中几册" in some) == ([2, 1, 0], True, True, True)
     assert list(ended.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
     assert answering.bring("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
-    undoing.undo(Import.objects.get(changed=1), by=by, now=town.now)
+    undoing.undo_whole_import(Import.objects.get(changed=1), by=by, now=town.now)
     assert (list(ended.all()), Copy.objects.count()) == ([], 4)
     assert sound()
 

@@ -14,7 +14,7 @@ from mulin.core.groups.models import Office
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
 from mulin.core.records import calendar, owed, retention
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.sharing.shelves import Town, own, sound, stored
 from tests.browsers import signed_in
 from tests.calls import ring, waiting_for
@@ -34,12 +34,12 @@ def set_facility(station: Station, **columns: object) -> None:
 
 
 def hears(town: Town, person, when: str = "") -> list[str]:
-    tick(town.at(when).now if when else town.now)
+    run_minute_tick(town.at(when).now if when else town.now)
     return ring(person, town.now)
 
 
 def tasks(town: Town) -> list[str]:
-    tick(town.now)
+    run_minute_tick(town.now)
     return [task.text for task in owed.list_open_tasks(town.world.clerk, now=town.now, only="sharing.setback")]
 
 
@@ -87,7 +87,7 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
     assert moved in client.post("/desk/calendar/", typed | {"trial": "on"}).text
     assert due not in calendar.load_working_calendar().days
     assert moved in client.post("/desk/calendar/", typed, follow=True).text
-    tick(town.now)
+    run_minute_tick(town.now)
     assert [stored(loan).due_on for loan in out] == [date(2027, 3, 31)] * 2
 
 
@@ -133,7 +133,7 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
     assert "4月28日到期，请" in hears(town, wang, "2027-04-25 09:00")[0]
     assert "4月28日到期了，还没有还" in hears(town, wang, "2027-04-29 09:00")[0]
     assert hears(town, wang, "2027-05-12 09:00") == []
-    tick(town.at("2027-05-13 09:00").now)
+    run_minute_tick(town.at("2027-05-13 09:00").now)
     assert len(waiting_for(wang, town.now)) == 1
     town.back(book)
     assert not Notification.objects.filter(done_at=None).exists()
@@ -147,7 +147,7 @@ def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
     loan = town.ask(book, wang)
     town.back(book)
     assert hears(town, wang, "2027-04-12 09:00") == ["您等的书在桂花图书室留好了，请在4月22日以前来拿。"]
-    tick(town.at("2027-04-22 23:59").now)
+    run_minute_tick(town.at("2027-04-22 23:59").now)
     assert stored(loan).state == "ready"
     assert "4月22日没有来拿，不再留了" in hears(town, wang, "2027-04-23 00:00")[0]
     assert stored(loan).state == "dropped"
@@ -258,10 +258,10 @@ def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> N
     wang = town.world.wang
     town.promise(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
     ring(wang, town.now)
-    tick(town.at("2027-05-17 09:00").now)
+    run_minute_tick(town.at("2027-05-17 09:00").now)
     assert "请在7月19日以前告诉桂花图书室" in hears(town, wang, "2027-07-05 09:00")[0]
     assert not Loan.objects.filter(why="silent").exists()
-    tick(town.at("2027-07-20 00:00").now)
+    run_minute_tick(town.at("2027-07-20 00:00").now)
     assert Loan.objects.filter(why="silent").count() == 10
 
 

@@ -10,9 +10,9 @@ from mulin.apps.sharing.models import Box, Copy
 from mulin.apps.sharing.queries import catalogue, stock
 from mulin.core.gate import SYSTEM
 from mulin.core.news import NewsPeriod
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import BOOKS, guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import BOOKS, guess_column_mapping
 from tests.apps.sharing.shelves import Town
 from tests.figures import moment, refusal_of
 
@@ -129,7 +129,9 @@ def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
 
 
 def test_imported_books_are_not_reported_as_new(town: Town) -> None:
-    sheet = read("书名,借用点\n三十年前买的,桂花图书室\n".encode())
-    plan = bring_in(KINDS["books"], sheet, guess(BOOKS, sheet.head), by=SYSTEM, now=moment("2027-03-02"))
+    sheet = read_spreadsheet("书名,借用点\n三十年前买的,桂花图书室\n".encode())
+    plan = import_list(
+        IMPORT_TYPES["books"], sheet, guess_column_mapping(BOOKS, sheet.head), by=SYSTEM, now=moment("2027-03-02")
+    )
     assert (plan.problems, plan.new) == ([], 1)
     assert list(news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))) == []

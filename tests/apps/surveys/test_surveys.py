@@ -23,7 +23,7 @@ from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World, later
@@ -92,7 +92,7 @@ def test_codes_and_ties_are_destroyed_ten_minutes_after_the_close(world: World, 
     code = surveys.codes(survey)[0]
     say(survey, code)
     running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
-    tick(later(days=3, minutes=10))
+    run_minute_tick(later(days=3, minutes=10))
     assert set(surveys.codes(survey)) == {""}
     assert not Invitation.objects.exclude(code_mac=None).exists()
     assert SurveyAnswer.objects.get().invitation is None

@@ -185,7 +185,7 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     late = later(days=100)
     assert compute_expired_minutes(card.account, late) == 0
     row = RuleSet.objects.get()
-    RuleSet.objects.update(figures=canon.dumps(json.loads(row.figures) | {"expiry_days": 90}))
+    RuleSet.objects.update(figures=canon.to_canonical_json(json.loads(row.figures) | {"expiry_days": 90}))
     assert compute_expired_minutes(card.account, late) == 120
     ask = {"person": world.li, "kind": "lapse", "by": world.worker, "now": late}
     with pytest.raises(Refusal, match="没有那么多"):

@@ -71,7 +71,9 @@ def test_a_member_joins_and_leaves_a_team(world: World) -> None:
 
 
 def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(world: World) -> None:
-    row = Clearing.objects.create(lines=canon.dumps({"BG/GH/": 90, "BG/YX/": -90}), drawn_by="a", drawn_at=later())
+    row = Clearing.objects.create(
+        lines=canon.to_canonical_json({"BG/GH/": 90, "BG/YX/": -90}), drawn_by="a", drawn_at=later()
+    )
     for place in (world.gh, world.yx):
         row.signatures.create(place=place)
     address, office = reverse("timebank:clearing", args=[row.uuid]), signed_in("office-1", "office", world.street)

@@ -259,8 +259,10 @@ class FromFile(Door):
         self.lines += 1
         with path.open("w", encoding="utf-8", errors="ignore", newline="") as file:
             csv.writer(file).writerows([["编号", "用户", "内容"], [self.lines, name, words]])
-        outcome = messages.run(path, place=self.world.gh, by=SYSTEM, now=timezone.now(), chosen={}, dry=False)
-        messages.write_rejects(back, outcome)
+        outcome = messages.import_messages_file(
+            path, place=self.world.gh, by=SYSTEM, now=timezone.now(), chosen={}, dry=False
+        )
+        messages.write_rejects_file(back, outcome)
         return Answer(outcome.new == 1, back.read_text("utf-8-sig"))
 
 

@@ -22,7 +22,7 @@ from mulin.core.records import attachments, checks, sound
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
 from mulin.project.backup import making
-from mulin.project.backup.backup_folder import Rule, Shelf
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from tests.apps.voice.test_main_job import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
 from tests.sounds import amr, upload, wav
@@ -181,9 +181,11 @@ def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path
     assert row.sha256 in Entry.objects.get(verb="recording_converted").payload
     assert list(checks.run_integrity_checks()) == []
     assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
-    shelf = Shelf(tmp_path / "backups")
-    assert len(list(making.make(shelf, Rule(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
+    shelf = BackupFolder(tmp_path / "backups")
+    assert len(list(making.create_backup_set(shelf, BackupRetention(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
     personal_data.erase_voice(Voice.objects.get(), by=world.worker, now=later(hours=3))
     assert list_files() == []
-    assert list(making.make(shelf, Rule(), now=later(hours=4)).folder.rglob(f"{name.hex}*")) == []
+    assert (
+        list(making.create_backup_set(shelf, BackupRetention(), now=later(hours=4)).folder.rglob(f"{name.hex}*")) == []
+    )
     assert list(checks.run_integrity_checks()) == []

@@ -178,9 +178,9 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
     settings.ALLOWED_HOSTS, settings.MULIN_GATEWAYS["MULIN_SMS_VARIABLES"] = ["mulin.example.cn"], variables
     monkeypatch.setenv("MULIN_ALERT_TO", "13800000001")
     trouble = "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它。连不上 db.example.cn，请看。"
-    monkeypatch.setattr(alerts, "troubles", lambda _now: [trouble])
-    watcher = alerts.Alerts()
-    for _minute in range(alerts.EVERY):
+    monkeypatch.setattr(alerts, "list_grave_problems", lambda _now: [trouble])
+    watcher = alerts.AlertSender()
+    for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
         watcher.send_due_alerts(at(12))
     assert [values(one).get("news") or values(one)["title"] for one in provider.sent] == [
         "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
@@ -201,7 +201,7 @@ def test_a_test_message_leaves_no_trace(
     assert cli.main(["send-test", "li@example.org"]) == 2
     assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
     assert (Entry.objects.count(), Notification.objects.count()) == (entries, 0)
-    assert (set(sending.FORMS), set(sending.WAYS)) == (set(TemplateKind), set(ports.GATEWAY_SETTINGS))
+    assert (set(sending.FORMS), set(sending.CHANNELS)) == (set(TemplateKind), set(ports.GATEWAY_SETTINGS))
 
 
 def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:
@@ -216,5 +216,7 @@ def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_fo
             f"MULIN_SMS_TEMPLATE{suffix}": form,
             f"MULIN_SMS_VARIABLES{suffix}": ",".join(names),
         }
-    fitted = [AliyunSms(Channel.SMS).fit(sending.build_message("13800000001", form, at(10))) for form in TemplateKind]
+    fitted = [
+        AliyunSms(Channel.SMS).fit(sending.build_test_message("13800000001", form, at(10))) for form in TemplateKind
+    ]
     assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in TemplateKind]

@@ -21,7 +21,7 @@ from mulin.core.records import checks, owed
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.portal.community import list_public_phone_contacts
-from mulin.project.imports.state_words import says_died
+from mulin.project.imports.state_words import is_death_remark
 from tests.browsers import signed_in
 from tests.world import build
 
@@ -236,4 +236,4 @@ def test_the_form_says_what_will_end_and_asks_whether_she_died(world, chair, tod
     ("words", "died"), [("已故", True), ("2025年3月去世，已销户", True), ("老伴去世后迁出", False), ("是", False)]
 )
 def test_a_list_may_say_that_she_died(words, died):
-    assert says_died(words) == died
+    assert is_death_remark(words) == died

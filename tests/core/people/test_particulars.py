@@ -16,7 +16,7 @@ from mulin.core.people.identity_numbers import list_numbers_under_old_keys
 from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
 from mulin.core.refusals import Refusal
 from mulin.project.checking import database
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests import world as worlds
 from tests.browsers import signed_in
 from tests.roll import build_roll
@@ -190,13 +190,13 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
 
 
 def find_key_findings():
-    return [one.code for one in database.findings(timezone.now()) if one.code.startswith("identity")]
+    return [one.code for one in database.check_database(timezone.now()) if one.code.startswith("identity")]
 
 
 def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
     settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "a new one " * 6, [settings.SECRET_KEY]
     assert (list_numbers_under_old_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
-    tick(timezone.now())
+    run_minute_tick(timezone.now())
     settings.SECRET_KEY_FALLBACKS = []
     assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN, [])
 

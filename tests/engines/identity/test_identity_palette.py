@@ -7,8 +7,8 @@ import pytest
 
 import mulin.portal
 from mulin.engines.identity import Face, palette, theme
-from mulin.engines.identity.colour import contrast, seen
-from mulin.engines.identity.palette import APART, LEGIBLE, WHITE
+from mulin.engines.identity.colour import compute_contrast, simulate_colour_blindness
+from mulin.engines.identity.palette import MIN_ACCENT_CONTRAST, MIN_TEXT_CONTRAST, WHITE
 
 CSS = Path(mulin.portal.__file__).parent / "static" / "css" / "mulin.css"
 HUES = range(360)
@@ -16,25 +16,30 @@ HUES = range(360)
 
 @pytest.mark.parametrize("ground", ["paper", "tint", "soft"])
 def test_text_in_the_main_colour_has_seven_to_one_on_every_ground(ground):
-    assert min(contrast(palette(hue).main, getattr(palette(hue), ground)) for hue in HUES) >= LEGIBLE
+    assert min(compute_contrast(palette(hue).main, getattr(palette(hue), ground)) for hue in HUES) >= MIN_TEXT_CONTRAST
 
 
 def test_white_stands_on_the_main_colour_and_dark_text_on_every_tint():
     for hue in HUES:
         colours = palette(hue)
-        assert contrast(WHITE, colours.main) >= LEGIBLE
-        assert contrast(WHITE, colours.deep) >= LEGIBLE
+        assert compute_contrast(WHITE, colours.main) >= MIN_TEXT_CONTRAST
+        assert compute_contrast(WHITE, colours.deep) >= MIN_TEXT_CONTRAST
         for text in (colours.ink, colours.quiet):
-            assert min(contrast(text, colours.tint), contrast(text, colours.paper)) >= LEGIBLE
-        assert contrast(colours.ink, colours.gold) >= LEGIBLE
+            assert min(compute_contrast(text, colours.tint), compute_contrast(text, colours.paper)) >= MIN_TEXT_CONTRAST
+        assert compute_contrast(colours.ink, colours.gold) >= MIN_TEXT_CONTRAST
 
 
 def test_what_lies_on_the_colour_is_told_apart_by_eyes_that_lack_cones():
     for hue in HUES:
         colours = palette(hue)
-        assert contrast(colours.gold, colours.main) >= APART
+        assert compute_contrast(colours.gold, colours.main) >= MIN_ACCENT_CONTRAST
         for sight in ("protan", "deutan", "tritan"):
-            assert contrast(seen(colours.gold, sight), seen(colours.main, sight)) >= 3
+            assert (
+                compute_contrast(
+                    simulate_colour_blindness(colours.gold, sight), simulate_colour_blindness(colours.main, sight)
+                )
+                >= 3
+            )
 
 
 def test_neighbouring_hues_are_neighbouring_colours():
@@ -54,4 +59,4 @@ def test_the_theme_changes_only_tokens_that_the_pages_have():
 def test_links_of_every_theme_are_legible_on_the_portals_board():
     board = (0xEF, 0xE8, 0xDB)
     assert "--board: #efe8db" in CSS.read_text(encoding="utf-8")
-    assert min(contrast(palette(hue).main, board) for hue in HUES) >= 4.5
+    assert min(compute_contrast(palette(hue).main, board) for hue in HUES) >= 4.5

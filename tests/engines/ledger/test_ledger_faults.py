@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from mulin.engines.ledger import MemoryStore, PostgresStore, Row, SqliteStore, TornError, audit, post
-from mulin.engines.ledger.store import PART
+from mulin.engines.ledger.store import FLUSH_BATCH_ROWS
 from tests.engines.ledger import banks, city
 
 
@@ -92,12 +92,12 @@ def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> Non
     assert steps > 10
 
 
-@pytest.mark.parametrize("part", [1, PART])
+@pytest.mark.parametrize("part", [1, FLUSH_BATCH_ROWS])
 @pytest.mark.parametrize("moment", ["before", "after"])
 def test_a_fault_at_each_statement_on_postgres(
     postgres_url: str, moment: str, part: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("mulin.engines.ledger.store.PART", part)
+    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", part)
     steps = 0
     while True:
         steps += 1

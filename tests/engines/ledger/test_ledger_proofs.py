@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.canon import GENESIS, link
+from mulin.canon import GENESIS, compute_chain_hash
 from mulin.engines.ledger import (
     MemoryStore,
     Policy,
@@ -22,8 +22,14 @@ from mulin.engines.ledger import (
     seal,
     statement,
 )
-from mulin.engines.ledger.merkle import consistency, consistent, included, inclusion, root
-from mulin.engines.ledger.row import body
+from mulin.engines.ledger.merkle import (
+    build_consistency_proof,
+    build_inclusion_proof,
+    compute_merkle_root,
+    is_valid_consistency_proof,
+    is_valid_inclusion_proof,
+)
+from mulin.engines.ledger.row import serialize_row_for_hash
 from tests.engines.ledger import city
 from tests.engines.ledger.city import ANNA, BOB, HOUR, ISSUE, NOW, POOL
 from tests.engines.ledger.workload import Workload
@@ -58,15 +64,23 @@ def test_shares_refuse_nonsense() -> None:
 @given(st.integers(1, 40))
 def test_every_leaf_is_proven_and_nothing_else(size: int) -> None:
     hashes = [f"h{n}" for n in range(size)]
-    top = root(hashes)
+    top = compute_merkle_root(hashes)
     for place in range(size):
-        proof = inclusion(hashes, place)
-        assert included(f"h{place}", place, size, proof, top)
-        assert not included("forged", place, size, proof, top)
-        assert not included(f"h{place}", place, size, [*proof, top], top)
-        assert not included(f"h{place}", size, size, proof, top)
-        assert consistent(place + 1, root(hashes[: place + 1]), size, top, consistency(hashes, place + 1))
-        assert not consistent(place + 1, root(["x", *hashes[:place]]), size, top, consistency(hashes, place + 1))
+        proof = build_inclusion_proof(hashes, place)
+        assert is_valid_inclusion_proof(f"h{place}", place, size, proof, top)
+        assert not is_valid_inclusion_proof("forged", place, size, proof, top)
+        assert not is_valid_inclusion_proof(f"h{place}", place, size, [*proof, top], top)
+        assert not is_valid_inclusion_proof(f"h{place}", size, size, proof, top)
+        assert is_valid_consistency_proof(
+            place + 1, compute_merkle_root(hashes[: place + 1]), size, top, build_consistency_proof(hashes, place + 1)
+        )
+        assert not is_valid_consistency_proof(
+            place + 1,
+            compute_merkle_root(["x", *hashes[:place]]),
+            size,
+            top,
+            build_consistency_proof(hashes, place + 1),
+        )
 
 
 def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> None:
@@ -128,7 +142,11 @@ def relinked(rows: list[Row], position: int, **changes: object) -> list[Row]:
     forged: list[Row] = []
     for place, row in enumerate(rows):
         values = row._replace(**changes) if place == position else row
-        forged.append(values._replace(hash=link(forged[-1].hash if forged else GENESIS, body(values))))
+        forged.append(
+            values._replace(
+                hash=compute_chain_hash(forged[-1].hash if forged else GENESIS, serialize_row_for_hash(values))
+            )
+        )
     return forged
 
 

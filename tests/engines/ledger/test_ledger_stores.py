@@ -11,7 +11,7 @@ import psycopg
 import pytest
 
 from mulin.engines.ledger import MemoryStore, PostgresStore, SqliteStore, audit, post
-from mulin.engines.ledger.schema import guards, unguard
+from mulin.engines.ledger.schema import build_create_triggers_sql, build_drop_triggers_sql
 from tests.engines.ledger import banks, city
 from tests.engines.ledger.workload import Workload
 
@@ -27,7 +27,9 @@ def feed(store: object, seed: int, batches: int) -> tuple[list[object], tuple[in
 
 def test_the_three_stores_answer_alike(tmp_path: Path, postgres_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
     expected = feed(MemoryStore(city.POLICIES), 5, 200)
-    monkeypatch.setattr("mulin.engines.ledger.store.PART", 2)  # a batch is written in parts, which nobody can tell
+    monkeypatch.setattr(
+        "mulin.engines.ledger.store.FLUSH_BATCH_ROWS", 2
+    )  # a batch is written in parts, which nobody can tell
     assert feed(banks.sqlite(tmp_path / "l.db"), 5, 200) == expected
     with banks.schema(postgres_url) as name:
         store = banks.postgres(postgres_url, name, create=True)
@@ -41,7 +43,7 @@ def test_the_three_stores_answer_alike(tmp_path: Path, postgres_url: str, monkey
 def test_rare_characters_and_a_key_seen_twice(
     tmp_path: Path, postgres_url: str, part: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("mulin.engines.ledger.store.PART", part)
+    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", part)
     rare = "\u200b'\"\\%s{}\n\r\t\x01\x7f\u2028\\n,null\\"
     with banks.schema(postgres_url) as name:
         stores = (
@@ -75,13 +77,13 @@ def test_sqlite_journal_is_append_only(tmp_path: Path) -> None:
     ):
         with pytest.raises(sqlite3.IntegrityError):
             run(statement)
-    for statement in unguard("sqlite"):
+    for statement in build_drop_triggers_sql("sqlite"):
         run(statement)
     run("UPDATE ledger_row SET made_by = 'other' WHERE number = 3")
     assert [(finding.code, finding.number) for finding in audit(store.rows(), store.accounts(), store.head())] == [
         ("hash", 3)
     ]
-    for statement in guards("sqlite"):
+    for statement in build_create_triggers_sql("sqlite"):
         run(statement)
     with pytest.raises(sqlite3.IntegrityError):
         run("DELETE FROM ledger_row")

@@ -1,11 +1,11 @@
 import numpy as np
 import pytest
 
-from mulin.engines.reach.chains import contract
+from mulin.engines.reach.chains import contract_segments
 
 
 def whole(a, b, keep):
-    chains = contract(np.array(a), np.array(b), np.array(keep))
+    chains = contract_segments(np.array(a), np.array(b), np.array(keep))
     tails = np.where(chains.forward, np.array(a)[chains.order], np.array(b)[chains.order])
     heads = np.where(chains.forward, np.array(b)[chains.order], np.array(a)[chains.order])
     assert sorted(chains.order.tolist()) == list(range(len(a)))

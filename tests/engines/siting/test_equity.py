@@ -5,7 +5,7 @@ import pytest
 
 from mulin.engines import siting
 from mulin.engines.siting import relaxation
-from mulin.engines.siting.kernel import library
+from mulin.engines.siting.kernel import load_c_kernel
 from tests.engines.siting.questions import least, street_matrix, walks
 
 
@@ -58,7 +58,7 @@ def test_prices_that_steps_never_reach_are_found_by_the_relaxation(monkeypatch):
     assert plan.siting.proven
     assert plan.siting.nodes <= 5
     assert siting.verify_equity(cost, 27, plan)
-    monkeypatch.setattr(relaxation, "PAIRS", 0)
+    monkeypatch.setattr(relaxation, "MAX_PAIRS", 0)
     steps = siting.equity(cost, 27)
     assert steps.siting.value == plan.siting.value
-    assert steps.siting.nodes > (100 if library() else 5)  # the NumPy ascent takes other steps
+    assert steps.siting.nodes > (100 if load_c_kernel() else 5)  # the NumPy ascent takes other steps

@@ -10,7 +10,7 @@ def test_turned_off_numpy_proves_the_same(monkeypatch):
     cost, people = walks(6)
     monkeypatch.setenv("MULIN_KERNEL", "0")
     compiled.load.cache_clear()
-    assert kernel.library() is None
+    assert kernel.load_c_kernel() is None
     plain = siting.p_median(cost, 3, weight=people)
     monkeypatch.delenv("MULIN_KERNEL")
     compiled.load.cache_clear()

@@ -5,8 +5,8 @@ import scipy.sparse as sp
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.engines.text.communities import communities
-from mulin.engines.text.neighbours import graph
+from mulin.engines.text.communities import detect_communities
+from mulin.engines.text.neighbours import build_neighbour_graph
 
 
 def worth(weights: np.ndarray, group: np.ndarray, gamma: float) -> float:
@@ -24,7 +24,7 @@ def random_graph(seed: int, nodes: int) -> np.ndarray:
 @given(st.integers(0, 10**6), st.integers(2, 14), st.sampled_from([0.05, 0.2, 0.5]))
 def test_no_merging_of_two_groups_is_better(seed: int, nodes: int, gamma: float) -> None:
     weights = random_graph(seed, nodes)
-    group = communities(sp.csr_matrix(weights), gamma, nodes)
+    group = detect_communities(sp.csr_matrix(weights), gamma, nodes)
     found = worth(weights, group, gamma)
     assert found >= -1e-9
     for a in range(group.max() + 1):
@@ -34,25 +34,25 @@ def test_no_merging_of_two_groups_is_better(seed: int, nodes: int, gamma: float)
 
 @given(st.integers(0, 10**6), st.integers(1, 6))
 def test_no_group_grows_beyond_the_cap(seed: int, cap: int) -> None:
-    group = communities(sp.csr_matrix(random_graph(seed, 12) + 1 - np.eye(12)), 0.01, cap)
+    group = detect_communities(sp.csr_matrix(random_graph(seed, 12) + 1 - np.eye(12)), 0.01, cap)
     assert np.bincount(group).max() <= cap
 
 
 def test_two_cliques_with_a_bridge_stay_two() -> None:
     weights = np.kron(np.eye(2), np.ones((5, 5))) - np.eye(10)
     weights[4, 5] = weights[5, 4] = 0.5
-    assert communities(sp.csr_matrix(weights), 0.1, 99).tolist() == [0] * 5 + [1] * 5
+    assert detect_communities(sp.csr_matrix(weights), 0.1, 99).tolist() == [0] * 5 + [1] * 5
 
 
 def test_nodes_without_neighbours_stay_alone() -> None:
-    assert communities(sp.csr_matrix((3, 3)), 0.1, 9).tolist() == [0, 1, 2]
+    assert detect_communities(sp.csr_matrix((3, 3)), 0.1, 9).tolist() == [0, 1, 2]
 
 
 def test_neighbours_are_the_nearest_by_cosine() -> None:
     rng = np.random.default_rng(2)
     rows = np.abs(rng.normal(size=(40, 6)))
     rows /= np.linalg.norm(rows, axis=1, keepdims=True)
-    found = graph(sp.csr_matrix(rows.astype(np.float32)), 3, 0.2).toarray()
+    found = build_neighbour_graph(sp.csr_matrix(rows.astype(np.float32)), 3, 0.2).toarray()
     cosine = rows @ rows.T
     np.fill_diagonal(cosine, -1)
     chosen = np.zeros_like(cosine, dtype=bool)

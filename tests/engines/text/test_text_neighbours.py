@@ -4,15 +4,15 @@ import numpy as np
 import pytest
 import scipy.sparse as sp
 
-from mulin.engines.text.neighbours import graph
-from mulin.engines.text.sketch import sketches
+from mulin.engines.text.neighbours import build_neighbour_graph
+from mulin.engines.text.sketch import build_message_vectors
 from tests.engines.text.street import messages
 
 
 @pytest.mark.parametrize("count", [0, 1, 3])
 def test_very_few_messages(count: int) -> None:
     said = messages(count, 5)
-    found = graph(sketches([m.title for m in said], [m.detail for m in said]), 15, 0.1)
+    found = build_neighbour_graph(build_message_vectors([m.title for m in said], [m.detail for m in said]), 15, 0.1)
     assert found.shape == (count, count)
     assert not found.diagonal().any()
 
@@ -25,4 +25,4 @@ def test_many_that_are_equally_near() -> None:
     nearest = np.argsort(-products, kind="stable")[:, :4]
     wanted = np.zeros_like(products)
     np.put_along_axis(wanted, nearest, np.take_along_axis(products, nearest, 1).clip(max=1), 1)
-    assert (graph(sp.csr_matrix(rows), 4, 0.25).toarray() == np.maximum(wanted, wanted.T)).all()
+    assert (build_neighbour_graph(sp.csr_matrix(rows), 4, 0.25).toarray() == np.maximum(wanted, wanted.T)).all()

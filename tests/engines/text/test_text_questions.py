@@ -7,12 +7,12 @@ import doctest
 import pytest
 
 from mulin.engines.text import initials, questions
-from mulin.engines.text.questions import loosen_question, read_question
-from mulin.engines.text.tokens import query_any
+from mulin.engines.text.questions import broaden_search_question, parse_search_question
+from mulin.engines.text.tokens import build_query_from_spellings
 
 
 def finds(typed: str, text: str) -> bool:
-    return query_any(read_question(typed)).matches(text)
+    return build_query_from_spellings(parse_search_question(typed)).matches(text)
 
 
 def test_examples() -> None:
@@ -32,7 +32,7 @@ def test_examples() -> None:
     ],
 )  # fmt: skip
 def test_punctuation_and_question_words(typed: str, words: str) -> None:
-    assert [ways[0] for ways in read_question(typed)] == words.split()
+    assert [ways[0] for ways in parse_search_question(typed)] == words.split()
 
 
 @pytest.mark.parametrize("typed", ["7号楼", "七号楼", "7幢", "七栋", "７ 号楼", "7#楼", "第七幢"])
@@ -54,7 +54,7 @@ def test_numbers(typed: str, text: str, *, found: bool) -> None:
 
 
 def test_loosening_leaves_a_numbered_building_whole() -> None:
-    assert loosen_question("十二号楼电梯加装") == "十二号楼 电梯 加装"
+    assert broaden_search_question("十二号楼电梯加装") == "十二号楼 电梯 加装"
 
 
 @pytest.mark.parametrize(
@@ -62,5 +62,5 @@ def test_loosening_leaves_a_numbered_building_whole() -> None:
     [("乐一心", "lyx yyx"), ("尉迟一心", "ycyx"), ("甄朝霞", "zzx zcx"), ("李长生", "lcs lzs"), ("曾志强", "zzq czq")],
 )
 def test_a_name_is_found_by_each_of_its_readings(name: str, letters: str) -> None:
-    assert all(initials.begins(name, typed) for typed in letters.split())
-    assert not initials.begins(name, "bbb")
+    assert all(initials.matches_pinyin_initials(name, typed) for typed in letters.split())
+    assert not initials.matches_pinyin_initials(name, "bbb")

@@ -4,7 +4,7 @@ import numpy as np
 import scipy.optimize
 import scipy.sparse as sp
 
-from mulin.engines.text.svm import fit
+from mulin.engines.text.svm import fit_linear_svm
 
 
 def problem() -> tuple[sp.csr_matrix, np.ndarray, np.ndarray]:
@@ -16,7 +16,7 @@ def problem() -> tuple[sp.csr_matrix, np.ndarray, np.ndarray]:
 
 def test_agrees_with_a_general_minimiser() -> None:
     rows, classes, costs = problem()
-    weights = fit(rows, classes, 3, costs, tolerance=1e-5)
+    weights = fit_linear_svm(rows, classes, 3, costs, tolerance=1e-5)
     dense = rows.toarray().astype(float)
     for k in range(3):
         signs = np.where(classes == k, 1.0, -1.0)
@@ -30,11 +30,13 @@ def test_agrees_with_a_general_minimiser() -> None:
 
 def test_costs_count_like_copies() -> None:
     rows, classes, _ = problem()
-    twice = fit(sp.vstack([rows, rows], format="csr"), np.tile(classes, 2), 3, np.ones(120, np.float32), tolerance=1e-5)
-    dear = fit(rows, classes, 3, np.full(60, 2, np.float32), tolerance=1e-5)
+    twice = fit_linear_svm(
+        sp.vstack([rows, rows], format="csr"), np.tile(classes, 2), 3, np.ones(120, np.float32), tolerance=1e-5
+    )
+    dear = fit_linear_svm(rows, classes, 3, np.full(60, 2, np.float32), tolerance=1e-5)
     assert np.allclose(twice, dear, atol=1e-3)
 
 
 def test_one_class_alone_is_learnt() -> None:
     rows, _, costs = problem()
-    assert np.isfinite(fit(rows, np.zeros(60, np.int64), 1, costs)).all()
+    assert np.isfinite(fit_linear_svm(rows, np.zeros(60, np.int64), 1, costs)).all()

@@ -9,14 +9,21 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from mulin.engines.typeset import BadSheet, Column, Heading, Paragraph
-from mulin.engines.typeset.newspaper import Photo, Table, fit, page_pictures, printed, spread
+from mulin.engines.typeset.newspaper import (
+    Photo,
+    Table,
+    fit_stories_to_pages,
+    fit_to_fewest_pages,
+    render_issue_pdf,
+    render_issue_pngs,
+)
 from mulin.engines.typeset.newspaper import story as story_module
-from mulin.engines.typeset.newspaper.setting import feet
-from mulin.project.bench.press import FILLERS, PAPER, picture, pieces
+from mulin.engines.typeset.newspaper.setting import measure_last_line_positions
+from mulin.project.bench.press import FILLERS, PAPER, draw_street_photo, generate_articles
 from tests.engines.typeset.pdf_text import TOFU, text_of
 from tests.engines.typeset.test_paper_press import HOSTILE
 
-ISSUE = pieces(12)
+ISSUE = generate_articles(12)
 MIXED = "睦邻了，。：！？“”（）、…—0571 Wi-Fi%·AGHgyé’"
 
 
@@ -62,7 +69,7 @@ def check(layout, stories):
 
 @pytest.fixture(scope="module")
 def layout():
-    return fit(ISSUE, 2, node_budget=2000, fillers=FILLERS)
+    return fit_stories_to_pages(ISSUE, 2, node_budget=2000, fillers=FILLERS)
 
 
 def test_an_issue_is_whole_full_and_leads_with_what_counts_most(layout):
@@ -75,19 +82,19 @@ def test_an_issue_is_whole_full_and_leads_with_what_counts_most(layout):
 
 
 def test_equal_input_gives_equal_frames_and_bytes(layout):
-    again = fit(ISSUE, 2, node_budget=2000, fillers=FILLERS)
+    again = fit_stories_to_pages(ISSUE, 2, node_budget=2000, fillers=FILLERS)
     assert again == layout
-    assert printed(PAPER, again).pdf == printed(PAPER, layout).pdf
+    assert render_issue_pdf(PAPER, again).pdf == render_issue_pdf(PAPER, layout).pdf
 
 
 def test_a_pinned_piece_stands_on_its_page():
-    found = fit(ISSUE[:6], 2, pins={"p0": 2, "p5": 1}, node_budget=200)
+    found = fit_stories_to_pages(ISSUE[:6], 2, pins={"p0": 2, "p5": 1}, node_budget=200)
     assert "p0" in {frame.story.key for frame in found.pages[1]}
     assert "p5" in {frame.story.key for frame in found.pages[0]}
 
 
 def test_the_file_is_tagged_and_tells_what_photos_show(layout):
-    sheet = printed(PAPER, layout)
+    sheet = render_issue_pdf(PAPER, layout)
     assert (sheet.pages, sheet.missing) == (2, ())
     assert b"/Lang(zh-CN)" in sheet.pdf
     assert b"pdfuaid:part>1" in sheet.pdf
@@ -95,7 +102,7 @@ def test_the_file_is_tagged_and_tells_what_photos_show(layout):
     text = squeezed(text_of(sheet.pdf))
     assert TOFU not in text
     assert squeezed(PAPER.proof) in text
-    assert len(page_pictures(PAPER, layout, ppi=20)) == 2
+    assert len(render_issue_pngs(PAPER, layout, ppi=20)) == 2
 
 
 def test_every_line_stands_where_it_was_foreseen(layout):
@@ -103,7 +110,7 @@ def test_every_line_stands_where_it_was_foreseen(layout):
 
 
 def assert_foreseen(layout):
-    found = feet(PAPER, layout)
+    found = measure_last_line_positions(PAPER, layout)
     assert found
     assert max(there - meant for meant, there in found) < layout.grid.pitch
 
@@ -116,18 +123,18 @@ def assert_foreseen(layout):
 @settings(max_examples=12, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 def test_typst_breaks_no_line_that_was_broken_here(paragraphs):
     story = replace(ISSUE[1], text=[Paragraph("甲" + text) for text in paragraphs], photo=None)
-    assert_foreseen(fit([story], 1, node_budget=1))
+    assert_foreseen(fit_stories_to_pages([story], 1, node_budget=1))
 
 
 def test_a_loose_line_is_not_stretched_at_the_foot_of_a_column():
     """It looks the same whether its paragraph ends there or goes on in the next one."""
-    layout = fit([replace(ISSUE[1], text=[Paragraph("有人常来看看")], photo=None)], 1, node_budget=1)
+    layout = fit_stories_to_pages([replace(ISSUE[1], text=[Paragraph("有人常来看看")], photo=None)], 1, node_budget=1)
     (frame,) = layout.pages[0]
     column, row, run = frame.text[0]
 
     def shown(line, closes):
         text = ((column, row, replace(run, lines=(line,), closes=closes)),)
-        return page_pictures(PAPER, replace(layout, pages=[[replace(frame, text=text)]]), ppi=40)
+        return render_issue_pngs(PAPER, replace(layout, pages=[[replace(frame, text=text)]]), ppi=40)
 
     assert shown("看看 ", closes=False) == shown("看看 ", closes=True)
     assert shown("看看", closes=False) != shown("看看", closes=True), "other lines go to the end of the column"
@@ -135,35 +142,35 @@ def test_a_loose_line_is_not_stretched_at_the_foot_of_a_column():
 
 def test_content_is_never_code():
     story = replace(ISSUE[1], title=HOSTILE[:110], text=[Paragraph(HOSTILE)], byline=HOSTILE[:60], photo=None)
-    text = squeezed(text_of(printed(PAPER, fit([story], 1, node_budget=1)).pdf))
+    text = squeezed(text_of(render_issue_pdf(PAPER, fit_stories_to_pages([story], 1, node_budget=1)).pdf))
     assert squeezed(HOSTILE)[:40] in text
 
 
 def test_rare_characters_are_shown_and_named():
     rare = chr(0x2FFFD)
     story = replace(ISSUE[1], title=rare * 3 + "路灯", text=[Paragraph("甲" + rare)], byline=rare * 60, photo=None)
-    found = fit([story], 1, node_budget=1)
+    found = fit_stories_to_pages([story], 1, node_budget=1)
     assert found.missing == ("U+2FFFD",)
-    assert squeezed(text_of(printed(PAPER, found).pdf)).count("〔U+2FFFD〕") == 64
+    assert squeezed(text_of(render_issue_pdf(PAPER, found).pdf)).count("〔U+2FFFD〕") == 64
 
 
 def test_a_long_piece_runs_on_where_it_has_to_and_is_refused_where_not():
     long = [Paragraph("这件事从提出来到办成，一共用了二十六天。" * 15) for _ in range(30)]  # 9,000 characters
     must = replace(ISSUE[0], text=long, must=True)
-    found = fit([must, *ISSUE[1:6]], 4, node_budget=200, fillers=FILLERS)
+    found = fit_stories_to_pages([must, *ISSUE[1:6]], 4, node_budget=200, fillers=FILLERS)
     check(found, [must, *ISSUE[1:6]])
     jumps = {run.lines for frame in frames_of(found) for *_, run in frame.text if run.kind == "jump"}
     assert ("（下转第2版）",) in jumps
     assert [frame.head.deck for frame in found.pages[1] if frame.part] == [("（上接第1版）",)]
-    refused = fit([replace(must, must=False), *ISSUE[1:6]], 4, node_budget=200).dropped
+    refused = fit_stories_to_pages([replace(must, must=False), *ISSUE[1:6]], 4, node_budget=200).dropped
     assert [dropped.key for dropped in refused] == ["p0"]
     assert "请删短" in refused[0].reason
-    assert [dropped.key for dropped in fit([must, ISSUE[1]], 2, node_budget=200).dropped] == ["p0"]
+    assert [dropped.key for dropped in fit_stories_to_pages([must, ISSUE[1]], 2, node_budget=200).dropped] == ["p0"]
 
 
 def test_too_many_pieces_leave_the_lightest_out():
-    stories = pieces(20)
-    found = fit(stories, 2, node_budget=3000, fillers=FILLERS)
+    stories = generate_articles(20)
+    found = fit_stories_to_pages(stories, 2, node_budget=3000, fillers=FILLERS)
     check(found, stories)
     weights = {story.key: story.priority for story in stories if not story.must}
     out = [weights[dropped.key] for dropped in found.dropped if dropped.key in weights]
@@ -174,20 +181,20 @@ def test_too_many_pieces_leave_the_lightest_out():
 def test_a_headline_of_sixty_characters_is_set_whole_and_named():
     title = "关于做好冬季取暖安全检查工作并请各楼栋居民互相提醒"
     title += "照看独居老人以及行动不便的邻居的第三次通知和办理情况的详细说明书"
-    found = fit([replace(ISSUE[1], title=title)], 1, node_budget=1)
+    found = fit_stories_to_pages([replace(ISSUE[1], title=title)], 1, node_budget=1)
     assert "".join(frames_of(found)[0].head.lines) == title
     assert any(title[:5] in remark for remark in found.remarks)
 
 
 def test_a_headline_ends_its_lines_where_its_writer_did():
     story = replace(ISSUE[1], title="路灯修好了夜里\n不再怕")
-    assert frames_of(fit([story], 1, node_budget=1))[0].head.lines == ("路灯修好了夜里", "不再怕")
+    assert frames_of(fit_stories_to_pages([story], 1, node_budget=1))[0].head.lines == ("路灯修好了夜里", "不再怕")
 
 
 @pytest.mark.parametrize(("count", "choices", "pages"), [(3, (1, 2, 4, 8), 1), (8, (1, 2, 4, 8), 2), (5, (2,), 2)])
 def test_few_pieces_get_few_pages_and_larger_print(count, choices, pages):
-    stories = pieces(count)
-    found = spread(stories, choices, node_budget=300, fillers=FILLERS)
+    stories = generate_articles(count)
+    found = fit_to_fewest_pages(stories, choices, node_budget=300, fillers=FILLERS)
     check(found, stories)
     assert (len(found.pages), found.dropped) == (pages, ())
     assert found.white_percent < 3
@@ -201,7 +208,7 @@ def test_headings_never_stand_at_the_foot_of_a_column(layout):
             assert run.kind != "head" or column == after
 
 
-@pytest.mark.parametrize("data", [b"", b"GIF89a", picture(1)[:300], picture(1)[:20_000]])
+@pytest.mark.parametrize("data", [b"", b"GIF89a", draw_street_photo(1)[:300], draw_street_photo(1)[:20_000]])
 def test_a_broken_photo_is_refused_in_words(data):
     with pytest.raises(BadSheet, match="照片"):
         Photo(data=data, alt="楼前", caption="楼前")
@@ -210,14 +217,14 @@ def test_a_broken_photo_is_refused_in_words(data):
 def test_a_photo_too_large_to_open_is_refused(monkeypatch):
     monkeypatch.setitem(story_module.MOST_PIXELS, "JPEG", 100)
     with pytest.raises(BadSheet, match="太大"):
-        Photo(data=picture(1), alt="楼前", caption="楼前")
+        Photo(data=draw_street_photo(1), alt="楼前", caption="楼前")
 
 
 def test_bad_orders_are_refused():
     with pytest.raises(BadSheet, match="编号"):
-        fit([ISSUE[0], ISSUE[0]], 1)
+        fit_stories_to_pages([ISSUE[0], ISSUE[0]], 1)
     with pytest.raises(BadSheet, match="第 3 版"):
-        fit(ISSUE, 2, pins={"p1": 3})
+        fit_stories_to_pages(ISSUE, 2, pins={"p1": 3})
     with pytest.raises(BadSheet, match="正文"):
         replace(ISSUE[0], text=[Heading("只有小标题")])
 
@@ -233,7 +240,7 @@ def test_a_table_stands_whole_within_its_piece_and_a_code_behind_it():
     told = replace(
         ISSUE[1], photo=None, table=PROMISED, must=True, link="https://mulin.example/t/7", number="GH-2026-000007-1"
     )
-    found = fit([ISSUE[0], told, *ISSUE[2:5]], 1, node_budget=200, fillers=FILLERS)
+    found = fit_stories_to_pages([ISSUE[0], told, *ISSUE[2:5]], 1, node_budget=200, fillers=FILLERS)
     frame = next(frame for frame in frames_of(found) if frame.story.key == told.key)
     assert frame.table
     assert frame.photo
@@ -242,7 +249,7 @@ def test_a_table_stands_whole_within_its_piece_and_a_code_behind_it():
     rows, columns = range(frame.photo.row, frame.photo.row + frame.photo.rows), frame.photo.columns
     assert not beside & {(frame.photo.column + c, row) for c in range(columns) for row in rows}
     assert frame.text[-1][2].kind == "code"
-    text = squeezed(text_of(printed(PAPER, found).pdf))
+    text = squeezed(text_of(render_issue_pdf(PAPER, found).pdf))
     assert text.count("在草地边立四副晒衣架") == 4
     assert "GH-2026-000007-1" in text
 
@@ -253,5 +260,5 @@ def test_a_table_that_cannot_be_read_is_refused():
     with pytest.raises(BadSheet, match="颜色"):
         Table(PROMISED.columns, PROMISED.rows, ["good"])
     narrow = Table([Column("事", 1), Column("怎样了", 1)], [["换一盏声控灯" * 40, "好"]])
-    left = fit([ISSUE[0], replace(ISSUE[1], photo=None, table=narrow)], 1, node_budget=1)
+    left = fit_stories_to_pages([ISSUE[0], replace(ISSUE[1], photo=None, table=narrow)], 1, node_budget=1)
     assert "表" in left.dropped[0].reason

@@ -3,16 +3,16 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.engines.typeset.newspaper import Run, lines, split
-from mulin.engines.typeset.newspaper.copyfit import CLOSING, EM, HALF, MARKS, OPENING, Widths, pour
-from mulin.engines.typeset.newspaper.heads import INSIDE, Seams, parted
+from mulin.engines.typeset.newspaper import LineBlock, break_into_lines, split_after_lines
+from mulin.engines.typeset.newspaper.copyfit import CLOSING, EM, HALF, MARKS, OPENING, CharWidths, flow_into_columns
+from mulin.engines.typeset.newspaper.heads import INSIDE_WORD_COST, HeadlineBreakCosts, break_headline
 
 WORDS = st.sampled_from(["睦", "邻居", "路灯修好了", "居委会", "Wi-Fi", "0571-8800", "72", "A", "说"])
 SIGNS = st.sampled_from(["", "", "", "，", "。”", "：“", "、", "！", "》", "（", "）", "——", "……", " ", "%"])
 TEXTS = st.lists(st.tuples(WORDS, SIGNS), min_size=1, max_size=60).map(lambda pairs: "".join(map("".join, pairs)))
 RUNS = st.lists(
     st.builds(
-        lambda kind, count, at: Run(kind, tuple(f"{at}-{n}" for n in range(count if kind == "text" else 1))),
+        lambda kind, count, at: LineBlock(kind, tuple(f"{at}-{n}" for n in range(count if kind == "text" else 1))),
         st.sampled_from(["text", "text", "head"]),
         st.integers(1, 12),
         st.integers(),
@@ -28,7 +28,7 @@ def all_lines(runs):
 
 @given(TEXTS, st.integers(12, 20))
 def test_lines_keep_every_character_and_the_rules_of_their_edges(text, measure):
-    broken = lines(text, measure)
+    broken = break_into_lines(text, measure)
     assert "".join("".join(broken).split()) == "".join(text.split())
     assert all(line[0] not in CLOSING for line in broken[1:])
     assert all(line[-1] not in OPENING for line in broken[:-1])
@@ -36,14 +36,14 @@ def test_lines_keep_every_character_and_the_rules_of_their_edges(text, measure):
 
 @given(TEXTS, st.integers(12, 20))
 def test_lines_are_never_longer_than_their_measure(text, measure):
-    for line in lines(text, measure, indent=0):
-        least = sum(Widths()[char] - (HALF if char in MARKS else 0) for char in line)
+    for line in break_into_lines(text, measure, indent=0):
+        least = sum(CharWidths()[char] - (HALF if char in MARKS else 0) for char in line)
         assert least <= measure * EM
 
 
 @given(RUNS, st.integers(0, 80))
 def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, most):
-    first, rest = split(runs, most)
+    first, rest = split_after_lines(runs, most)
     assert all_lines(first) + all_lines(rest) == all_lines(runs)
     assert len(all_lines(first)) <= most
     assert not (rest and first and first[-1].kind == "head")
@@ -51,7 +51,7 @@ def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, most):
 
 @given(RUNS, st.lists(st.integers(1, 30), min_size=1, max_size=5), st.integers(0, 3))
 def test_columns_hold_all_in_order_with_text_below_every_heading(runs, rooms, loose):
-    placed = pour(runs, rooms, loose)
+    placed = flow_into_columns(runs, rooms, loose)
     if placed is None:
         return
     assert all_lines(run for *_, run in placed) == all_lines(runs)
@@ -68,11 +68,13 @@ def last_column(placed, run):
 
 
 def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
-    seams = Seams(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
-    seam, broken = parted("敲门三声响", 3000, 2, seams, Widths())
-    assert (seam < INSIDE, broken) == (True, ("敲门", "三声响"))
-    assert Seams([]).cost("家里现在最需要什么", 3) == INSIDE
-    assert parted("敲门三\n声响", 3000, 2, seams, Widths()) == (0, ("敲门三", "声响"))
-    assert parted("一二三四五", 2000, 2, seams, Widths()) is None
-    assert parted("来了18位", 4499, 1, seams, Widths()) is None, "a quarter of an em stands on each side of the digits"
-    assert parted("来了18位", 4500, 1, seams, Widths()) == (0, ("来了18位",))
+    seams = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
+    seam, broken = break_headline("敲门三声响", 3000, 2, seams, CharWidths())
+    assert (seam < INSIDE_WORD_COST, broken) == (True, ("敲门", "三声响"))
+    assert HeadlineBreakCosts([]).cost("家里现在最需要什么", 3) == INSIDE_WORD_COST
+    assert break_headline("敲门三\n声响", 3000, 2, seams, CharWidths()) == (0, ("敲门三", "声响"))
+    assert break_headline("一二三四五", 2000, 2, seams, CharWidths()) is None
+    assert break_headline("来了18位", 4499, 1, seams, CharWidths()) is None, (
+        "a quarter of an em stands on each side of the digits"
+    )
+    assert break_headline("来了18位", 4500, 1, seams, CharWidths()) == (0, ("来了18位",))

@@ -3,7 +3,7 @@
 import pytest
 
 from mulin.engines.typeset import FontBook
-from mulin.engines.typeset.glyphs import Ink, name_of
+from mulin.engines.typeset.glyphs import TextSanitizer, describe_character
 
 
 @pytest.fixture(scope="module")
@@ -12,27 +12,27 @@ def book():
 
 
 def test_ordinary_text_is_left_alone(book):
-    ink = Ink(book, room=24)
+    ink = TextSanitizer(book, room=24)
     text = '王桂芳说：“3幢2单元没有灯。” #1 $5 \\ "x" 𠮷'
     assert ink.make_printable(text) == text
     assert ink.missing == ()
 
 
 def test_long_runs_can_break_anywhere_and_short_ones_nowhere(book):
-    ink = Ink(book, room=8)
+    ink = TextSanitizer(book, room=8)
     assert ink.make_printable("12345678") == "12345678"
     assert ink.make_printable("123456789") == "\u200b".join("123456789")
     assert ink.make_printable("前123456789后") == "前" + "\u200b".join("123456789") + "后"
 
 
 def test_a_hyphen_before_a_letter_is_a_place_to_break(book):
-    assert Ink(book, room=8).make_printable("abcdefg-hijklmn") == "abcdefg-hijklmn"
-    assert "\u200b" in Ink(book, room=8).make_printable("abcdefg-1234567")
+    assert TextSanitizer(book, room=8).make_printable("abcdefg-hijklmn") == "abcdefg-hijklmn"
+    assert "\u200b" in TextSanitizer(book, room=8).make_printable("abcdefg-1234567")
 
 
 @pytest.mark.parametrize("char", ["\u202e", "\u2066", "\ufeff", "\u200e", "\u00ad"])
 def test_controls_without_ink_are_left_out(book, char):
-    ink = Ink(book, room=24)
+    ink = TextSanitizer(book, room=24)
     assert ink.make_printable(f"甲{char}乙") == "甲乙"
     assert ink.missing == ()
 
@@ -41,17 +41,17 @@ def test_controls_without_ink_are_left_out(book, char):
     "char", [chr(0), chr(0x1B), chr(0x85 + 1), chr(0xD800), chr(0xE000), chr(0xFFFF), chr(0x20000)]
 )
 def test_what_cannot_be_drawn_is_shown_and_named(book, char):
-    ink = Ink(book, room=24)
+    ink = TextSanitizer(book, room=24)
     assert ink.make_printable(f"甲{char}乙") == f"甲〔U+{ord(char):04X}〕乙"
-    assert ink.missing == (name_of(char),)
+    assert ink.missing == (describe_character(char),)
 
 
 @pytest.mark.parametrize("end", ["\r\n", "\n", "\r", "\v", "\f", "\x85", "\u2028", "\u2029"])
 def test_line_ends_are_one_kind(book, end):
-    assert Ink(book, room=24).make_printable(f"甲{end}乙") == "甲\n乙"
+    assert TextSanitizer(book, room=24).make_printable(f"甲{end}乙") == "甲\n乙"
 
 
 def test_an_english_word_that_fits_is_not_cut(book: FontBook) -> None:
-    ink = Ink(book, room=6)
+    ink = TextSanitizer(book, room=6)
     assert ink.make_printable("Yes, in private") == "Yes, in private"
     assert ["\u200b" in ink.make_printable(run) for run in ("WWWWWWW", "mmmmmmm", "o" * 10)] == [True] * 3

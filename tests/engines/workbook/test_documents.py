@@ -12,7 +12,7 @@ from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls
 
 from mulin.engines.workbook import Filled, ReadBackError, fill_document
-from mulin.engines.workbook.word import Passage
+from mulin.engines.workbook.word import WordPassage
 from tests.engines.workbook.forms import draw, draw_document, read_document, show, show_document
 
 APPLICATION = (
@@ -137,6 +137,6 @@ def unpack_document(data: bytes) -> str:
 
 
 def test_a_document_that_does_not_show_what_was_written_is_not_handed_out(monkeypatch) -> None:
-    monkeypatch.setattr(Passage, "edit", lambda _passage, _edits: None)
+    monkeypatch.setattr(WordPassage, "edit", lambda _passage, _edits: None)
     with pytest.raises(ReadBackError):
         fill(draw_document(*APPLICATION), VALUES)

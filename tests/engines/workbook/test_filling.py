@@ -14,7 +14,7 @@ from openpyxl.worksheet.datavalidation import DataValidation
 from openpyxl.worksheet.table import Table
 
 from mulin.engines.workbook import Filled, ReadBackError, empty_form, fill_sheet
-from mulin.engines.workbook.copies import Copies
+from mulin.engines.workbook.copies import CopiedRows
 from tests.engines.workbook.forms import UNLOCKED, draw, draw_sheet, open_sheet, read_layout, show
 
 NAMES = ["沈桂英", "陆阿根", "周德明", "吴月娥", "蒋宝林"]
@@ -235,14 +235,14 @@ def test_a_sheet_whose_elements_have_a_prefix_is_filled() -> None:
     ("old", "new"), [("周德明", "周明"), ('r="B6"', 'r="G6"'), ('<row r="6"', '<row r="5"'), ("</row>", "</row")]
 )
 def test_a_file_that_does_not_show_what_was_written_is_not_handed_out(monkeypatch, old: str, new: str) -> None:
-    serialize = Copies.serialize
-    monkeypatch.setattr(Copies, "serialize", lambda copies: serialize(copies).replace(old, new))
+    serialize = CopiedRows.serialize
+    monkeypatch.setattr(CopiedRows, "serialize", lambda copies: serialize(copies).replace(old, new))
     with pytest.raises(ReadBackError):
         fill(draw(*ALLOWANCE), name_rows(3))
 
 
 def test_a_merge_that_would_hide_somebody_is_noticed(monkeypatch) -> None:
-    monkeypatch.setattr("mulin.engines.workbook.insertion._move_merges", lambda _sheet, _insertion: None)
+    monkeypatch.setattr("mulin.engines.workbook.insertion._shift_merged_areas", lambda _sheet, _insertion: None)
     monkeypatch.setattr("mulin.engines.workbook.sheet.Sheet.find_merge", lambda _sheet, _row, _column: None)
     with pytest.raises(ReadBackError, match="B3"):
         fill(draw("#序号|姓名", "#|", "填表人：|<"), name_rows(2))

@@ -23,7 +23,7 @@ from openpyxl.worksheet.table import Table
 from PIL import Image as Picture
 
 from mulin.engines.workbook import BadWorkbookError, CellRefusedError, Workbook
-from mulin.engines.workbook.references import Insertion, copy_formula
+from mulin.engines.workbook.references import RowInsertion, copy_formula
 
 SHEET = "xl/worksheets/sheet1.xml"
 RULED = Border(*[Side("thin")] * 4)
@@ -270,7 +270,7 @@ def test_plain_formulas_get_results_and_others_none(formula: str, result: object
     ],
 )
 def test_references_move_as_the_form_meant_them(formula: str, row: int, moved: str) -> None:
-    assert Insertion("张's 表", after=7, count=2).move_formula(formula, sheet="张's 表", row=row) == moved
+    assert RowInsertion("张's 表", after=7, count=2).move_formula(formula, sheet="张's 表", row=row) == moved
 
 
 def test_a_formula_is_copied_across_columns() -> None:

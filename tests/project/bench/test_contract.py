@@ -41,14 +41,14 @@ NO_PEER = bench.Figure("batch.ratio_orm", 2.0, "s", 3, "pgbench", None, 1.0, not
 @pytest.fixture
 def fake(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
     held = SimpleNamespace(bench=Fake(PLAIN, NO_PEER))
-    monkeypatch.setattr(bench, "load", lambda _name: held.bench)
+    monkeypatch.setattr(bench, "load_benchmark", lambda _name: held.bench)
     return held
 
 
 def test_every_bench_has_a_title_and_its_names_are_promised() -> None:
-    assert set(contract.BINDING) <= set(bench.names())
-    for name in bench.names():
-        assert bench.load(name).TITLE
+    assert set(contract.REQUIRED_FIGURES) <= set(bench.list_benchmark_names())
+    for name in bench.list_benchmark_names():
+        assert bench.load_benchmark(name).TITLE
 
 
 def test_measured_ends_with_0_and_says_what_the_run_cost(fake: SimpleNamespace, tmp_path: Path) -> None:
@@ -96,7 +96,7 @@ def test_the_page_keeps_the_last_result_of_each_bench(fake: SimpleNamespace, tmp
 
 
 def test_each_part_says_when_and_under_what_load() -> None:
-    text = report.measured(datetime(2026, 3, 2, 4, 5, tzinfo=UTC), (3.21, 2.0, 1.04))
+    text = report.describe_run_environment(datetime(2026, 3, 2, 4, 5, tzinfo=UTC), (3.21, 2.0, 1.04))
     assert "2026-03-02 04:05 UTC" in text
     assert "3.2 (1 min), 1.0 (15 min)" in text
 
@@ -108,9 +108,9 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     monkeypatch.setattr(os, "environ", dict(os.environ))
     monkeypatch.setattr("django.setup", lambda: None)  # the test's own database stands for the given one
     url = "postgresql:///given"
-    town.at(tmp_path, url)
+    town.set_up_django_in_folder(tmp_path, url)
     world.build()
     with pytest.raises(bench.Missing, match="DATABASE_URL"):
-        town.at(tmp_path, url)
-    Once.objects.create(key=build.MARK, at=world.NOON, result=json.dumps(["2026-03-02", 1, 1, 1]))
-    town.at(tmp_path, url)
+        town.set_up_django_in_folder(tmp_path, url)
+    Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=json.dumps(["2026-03-02", 1, 1, 1]))
+    town.set_up_django_in_folder(tmp_path, url)

@@ -10,12 +10,12 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.core.records import checks
 from mulin.project.bench import contract, pages
 from mulin.project.bench.pages import measuring, routes, twins
-from mulin.project.bench.pages.town import SEED, Size
+from mulin.project.bench.pages.town import SEED, TownSize
 from mulin.project.demo import build
 from tests.queries import no_query_per_row
 
 TODAY = date(2026, 11, 24)
-TINY = Size(150, 60)
+TINY = TownSize(150, 60)
 LISTS = {"home", "matter_list", "matter_detail", "thread_public", "desk", "intake_post", "register", "office", "search"}
 LISTS |= {"unit", "slip"}
 OPENED = ("matter_detail", "thread_public", "slip")
@@ -25,14 +25,14 @@ NAMING = ("register",)  # asks for staff, units and programs only where its late
 
 @pytest.fixture
 def town(requests_inside: None) -> None:
-    build.fill(build.Options(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
+    build.seed_database(build.DemoOptions(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
 
 
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
-    list(twins.multiply(TINY.matters, others=10, seed=SEED))
+    list(twins.clone_up_to_size(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
-    found = list(pages.figures(TINY, rounds=1, times=1))
-    assert contract.unmeasured("pages", (figure.name for figure in found if figure.value is not None)) == []
+    found = list(pages.bench_all_pages(TINY, rounds=1, times=1))
+    assert contract.list_missing_figures("pages", (figure.name for figure in found if figure.value is not None)) == []
     targets = {figure.name: figure.target for figure in found if figure.name.endswith(".ratio_to_list")}
     assert {name for name, target in targets.items() if target == 10} == {
         "desk.ratio_to_list",
@@ -43,13 +43,13 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
     assert {name.partition(".")[0] for name in few} >= LISTS
 
-    list(twins.multiply(2 * TINY.matters, others=10, seed=SEED + 1))
+    list(twins.clone_up_to_size(2 * TINY.matters, others=10, seed=SEED + 1))
     assert Matter.objects.count() == 2 * TINY.matters
     assert Voice.objects.count() > 2 * TINY.matters
     assert list(checks.run_integrity_checks()) == []
     more = {}
     with measuring.after_writing():
-        for route in routes.routes(routes.today()):
+        for route in routes.list_benchmarked_pages(routes.format_today()):
             route.ours()
             route.ours()
             with no_query_per_row():

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from mulin.project.bench.pages.twins import Words
+from mulin.project.bench.pages.twins import PayloadRewriter
 
 
 def test_ids_are_replaced_where_they_are_keys() -> None:
-    words = Words(timedelta(days=1), names={"old": "new"})
+    words = PayloadRewriter(timedelta(days=1), names={"old": "new"})
     assert words.of({"days": {"old": "2027-01-02"}}) == {"days": {"new": "2027-01-03"}}

@@ -22,7 +22,7 @@ from mulin.core.records.models import Once
 from mulin.project import migrating
 from mulin.project.backup import snapshot, status
 from mulin.project.checking import capacity, command, database, environment, machine
-from mulin.project.checking.finding import CARE, UNSAFE, Finding
+from mulin.project.checking.finding import UNSAFE, WARNING, Finding
 from mulin.project.cli import main
 from mulin.project.demo import build
 from tests import world
@@ -39,21 +39,21 @@ def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Mon
     settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "aB3dE6gH9jK2mN5pQ8rS" * 3, []
     settings.ALLOWED_HOSTS, settings.HTTPS = ["mulin.example.cn"], True
     now = timezone.now()
-    kept = status.Backup("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
-    monkeypatch.setattr(status, "last_backup", lambda _root=None: kept)
-    monkeypatch.setattr(status, "last_drill", lambda _root=None: status.Drill("x", now, 1, (), ()))
+    kept = status.BackupSummary("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
+    monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: kept)
+    monkeypatch.setattr(status, "find_latest_drill", lambda _root=None: status.DrillResult("x", now, 1, (), ()))
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.delenv("MULIN_MODE")
     for name in ("MULIN_TEST_AHEAD", "MULIN_TEST_NOW"):  # the clock of the tests is no setting
         monkeypatch.delenv(name, raising=False)
-    monkeypatch.setattr(capacity, "of_machine", list)  # whatever machine runs the tests
+    monkeypatch.setattr(capacity, "check_machine_capacity", list)  # whatever machine runs the tests
     monkeypatch.setenv("MULIN_WORKERS", "1")
-    monkeypatch.setattr(migrating, "owned_tables", list)
+    monkeypatch.setattr(migrating, "list_owned_tables", list)
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
 
 
 def codes() -> dict[str, int]:
-    return {one.code: one.level for one in command.findings(NOW)}
+    return {one.code: one.level for one in command.run_deployment_checks(NOW)}
 
 
 @pytest.mark.django_db
@@ -80,7 +80,7 @@ def said(**changes: Any) -> Callable[[Any], None]:
         (said(SECRET_KEY_FALLBACKS=["old"]), "key", UNSAFE),
         (said(ALLOWED_HOSTS=[]), "hosts", UNSAFE),
         (said(ALLOWED_HOSTS=["*"]), "hosts", UNSAFE),
-        (said(HTTPS=False), "https", CARE),
+        (said(HTTPS=False), "https", WARNING),
         (said(MULIN_SMS="flie"), "port", UNSAFE),
     ],
 )
@@ -90,7 +90,7 @@ def test_settings_that_are_unsafe(settings: Any, change: Callable[[Any], None], 
 
 
 def test_a_mistyped_variable_is_named_with_what_was_meant() -> None:
-    (one,) = environment.unknown({"MULIN_HOST": "x", "MULIN_HOSTS": "y", "HOME": "z"})
+    (one,) = environment.check_unknown_variables({"MULIN_HOST": "x", "MULIN_HOSTS": "y", "HOME": "z"})
     assert one.code == "unknown"
     assert "MULIN_HOSTS" in one.zh
     assert "MULIN_HOSTS" in one.en
@@ -100,7 +100,7 @@ def test_every_variable_the_code_reads_is_known() -> None:
     read = re.compile(r"""(?:environ(?:\.\w+)?[\[(]|getenv\()\s*["'](MULIN_\w+)""")
     found = {name for path in SOURCE.rglob("*.py") for name in read.findall(path.read_text(encoding="utf-8"))}
     assert "MULIN_BACKUP_DIR" in found
-    assert found - environment.KNOWN == set()
+    assert found - environment.KNOWN_VARIABLES == set()
 
 
 def fail(*_: object) -> None:
@@ -109,15 +109,15 @@ def fail(*_: object) -> None:
 
 @pytest.mark.django_db
 def test_a_database_that_does_not_answer_or_is_behind(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(database, "behind", lambda: 2)
+    monkeypatch.setattr(database, "count_pending_migrations", lambda: 2)
     assert codes() == {"migrations": UNSAFE}
-    monkeypatch.setattr(database, "behind", fail)
+    monkeypatch.setattr(database, "count_pending_migrations", fail)
     assert codes() == {"database": UNSAFE}
 
 
 @pytest.mark.django_db
 def test_the_demo_in_production() -> None:
-    Once.objects.create(key=build.MARK, result=build.Built(timezone.localdate(), 1, 3, 5).text, at=NOW)
+    Once.objects.create(key=build.BUILT_KEY, result=build.DemoInfo(timezone.localdate(), 1, 3, 5).text, at=NOW)
     assert codes() == {"demo": UNSAFE}
 
 
@@ -125,7 +125,7 @@ def test_the_demo_in_production() -> None:
 def test_locks_that_are_gone() -> None:
     on = "" if connection.vendor == "sqlite" else " ON records_entry"
     connection.cursor().execute(f"DROP TRIGGER records_entry_no_update{on}")
-    (one,) = command.findings(NOW)
+    (one,) = command.run_deployment_checks(NOW)
     assert (one.code, one.level) == ("locks", UNSAFE)
     assert "records_entry_no_update" in one.en
     appendonly.install_append_only_triggers()
@@ -136,10 +136,10 @@ def test_locks_that_are_gone() -> None:
 def test_a_role_that_owns_the_tables(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.undo()
     ours = connection.vendor == "postgresql"
-    assert [one.code for one in database._owner()] == (["owner"] if ours else [])
+    assert [one.code for one in database._check_table_ownership()] == (["owner"] if ours else [])
     monkeypatch.setattr(connection, "vendor", "postgresql")
-    monkeypatch.setattr(migrating, "owned_tables", lambda: ["voice_voice"])
-    assert [one.code for one in database._owner()] == ["owner"]
+    monkeypatch.setattr(migrating, "list_owned_tables", lambda: ["voice_voice"])
+    assert [one.code for one in database._check_table_ownership()] == ["owner"]
 
 
 @pytest.mark.django_db
@@ -147,30 +147,30 @@ def test_a_clock_behind_the_last_entry() -> None:
     place = world.build().gh
     intake.record_voice(by=SYSTEM, now=NOW + timedelta(minutes=6), words="话", channel="counter", place=place)
     assert codes() == {"clock": UNSAFE}
-    assert {one.code for one in command.findings(NOW + timedelta(minutes=2))} == set()
+    assert {one.code for one in command.run_deployment_checks(NOW + timedelta(minutes=2))} == set()
 
 
 def test_a_folder_that_others_may_look_into(tmp_path: Path) -> None:
-    assert list(machine.home(tmp_path)) == []
+    assert list(machine.check_home_permissions(tmp_path)) == []
     tmp_path.chmod(0o750)
-    assert [one.code for one in machine.home(tmp_path)] == ["home"]
+    assert [one.code for one in machine.check_home_permissions(tmp_path)] == ["home"]
 
 
 def test_a_disk_that_is_full_soon() -> None:
-    levels = [[one.level for one in machine.disk(mb * 2**20)] for mb in (3000, 1000, 100)]
-    assert levels == [[], [CARE], [UNSAFE]]
+    levels = [[one.level for one in machine.check_disk_space(mb * 2**20)] for mb in (3000, 1000, 100)]
+    assert levels == [[], [WARNING], [UNSAFE]]
 
 
 def test_backups_that_are_off_old_or_beside_the_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     def found() -> list[str]:
-        return [one.code for one in machine.backups(NOW)]
+        return [one.code for one in machine.check_backups(NOW)]
 
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     assert found() == ["backup-place"]
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
-    monkeypatch.setattr(status, "last_backup", lambda _root=None: None)
-    bad = dataclasses.replace(status.last_drill(None) or pytest.fail("no drill"), wrong=("x",))
-    monkeypatch.setattr(status, "last_drill", lambda _root=None: bad)
+    monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: None)
+    bad = dataclasses.replace(status.find_latest_drill(None) or pytest.fail("no drill"), wrong=("x",))
+    monkeypatch.setattr(status, "find_latest_drill", lambda _root=None: bad)
     assert found() == ["backup-old", "drill"]
     monkeypatch.setenv("MULIN_BACKUP", "off")
     assert found() == ["backup"]
@@ -189,20 +189,23 @@ def test_check_and_backup_find_the_newest_tools_outside_the_path(
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(shutil, "which", lambda _name: None)
-    assert (snapshot.tool("pg_dump"), list(machine._tools())) == (str(tmp_path / "16/bin/pg_dump"), [])
+    assert (snapshot.locate_postgres_tool("pg_dump"), list(machine._check_postgres_tools())) == (
+        str(tmp_path / "16/bin/pg_dump"),
+        [],
+    )
 
 
 def test_tools_and_typefaces(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(shutil, "which", lambda _name: None)
-    assert [one.code for one in machine._tools()] == ["pg-tools"]
+    assert [one.code for one in machine._check_postgres_tools()] == ["pg-tools"]
 
     def none() -> None:
         raise machine.NoFont
 
     monkeypatch.setattr(machine, "FontBook", none)
-    assert [one.code for one in machine._fonts()] == ["fonts"]
+    assert [one.code for one in machine._check_chinese_fonts()] == ["fonts"]
 
 
 @pytest.mark.django_db
@@ -212,7 +215,7 @@ def test_the_status_is_the_worst_level(
     assert main(["check"]) == 0
     assert "all is well" in capsys.readouterr().out
     settings.HTTPS = False
-    assert main(["check"]) == CARE
+    assert main(["check"]) == WARNING
     settings.SECRET_KEY = "short"
     assert main(["check"]) == UNSAFE
     told = capsys.readouterr().out
@@ -228,26 +231,26 @@ def test_the_status_is_the_worst_level(
 
 
 def test_each_finding_says_it_twice_and_what_to_do() -> None:
-    text = str(Finding(CARE, "x", "一", "one", "二", "two"))
+    text = str(Finding(WARNING, "x", "一", "one", "二", "two"))
     assert text == "! [x] 一二\n    one two"
 
 
 def test_little_memory_and_a_clock_left_to_itself() -> None:
-    assert [one.code for one in capacity.memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")] == ["memory"]
-    assert not list(capacity.memory("MemFree: 9 kB\nMemAvailable:  2000000 kB\n"))
-    assert [one.code for one in capacity.clock("NTP=yes\nNTPSynchronized=no\n")] == ["clock-sync"]
-    assert not list(capacity.clock("NTP=no\nNTPSynchronized=yes\n"))
+    assert [one.code for one in capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")] == ["memory"]
+    assert not list(capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:  2000000 kB\n"))
+    assert [one.code for one in capacity.check_clock_sync("NTP=yes\nNTPSynchronized=no\n")] == ["clock-sync"]
+    assert not list(capacity.check_clock_sync("NTP=no\nNTPSynchronized=yes\n"))
 
 
 @pytest.mark.postgresql
 @pytest.mark.django_db
 def test_more_connections_than_the_server_has(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MULIN_THREADS", "10000")
-    assert codes() == {"connections": CARE}
+    assert codes() == {"connections": WARNING}
 
 
 @pytest.mark.django_db
 def test_alerts_without_a_gateway_and_a_copy_that_is_not_there(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("MULIN_ALERT_TO", "00000000001")
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path))
-    assert codes() == {"alerts": CARE, "backup-copy": CARE}
+    assert codes() == {"alerts": WARNING, "backup-copy": WARNING}

@@ -19,13 +19,13 @@ from mulin.core.groups.queries import list_units_for_place
 from mulin.core.jobs.models import Job
 from mulin.core.places.models import Place
 from mulin.project.checklist.models import Setup
-from mulin.project.steward import let_in
+from mulin.project.steward import create_or_reset_admin
 from tests.core.access.signing import sign_in
 
 
 @pytest.fixture
 def admin(db):
-    let_in(name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now())
+    create_or_reset_admin(name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now())
     client = Client()
     sign_in(client, Login.objects.get())
     return client
@@ -111,7 +111,7 @@ def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
 
 def test_an_upgraded_installation_does_not_land_there(admin):
     Setup.objects.all().delete()
-    let_in(name="周敏", username="steward", street_name="", code="", now=timezone.now())
+    create_or_reset_admin(name="周敏", username="steward", street_name="", code="", now=timezone.now())
     assert pending.get_landing_url(Login.objects.get()) == "/desk/"
 
 

@@ -16,10 +16,10 @@ from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.core.records.days import to_local_date
 from mulin.project.demo import build, routine, stories, year
-from mulin.project.settings import database
+from mulin.project.settings import build_database_settings
 
 TODAY = to_local_date(timezone.now())  # as `make demo` builds it: what looks at the clock finds the day it expects
-FEW = build.Options(TODAY, seed=3, residents=220, communities=("HB", "CP"))
+FEW = build.DemoOptions(TODAY, seed=3, residents=220, communities=("HB", "CP"))
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ class Home:
 
     database: Path
     files: Path
-    built: build.Built | None = None
+    built: build.DemoInfo | None = None
 
 
 def _part() -> None:
@@ -43,7 +43,7 @@ def lives_in(home: Home) -> Iterator[None]:
     entry = connections.settings["default"]
     plain, media = dict(entry), plain_settings.MEDIA_ROOT
     _part()
-    entry.update({**database(""), "NAME": home.database})
+    entry.update({**build_database_settings(""), "NAME": home.database})
     plain_settings.MEDIA_ROOT = home.files
     cache.clear()
     try:
@@ -62,14 +62,14 @@ def demo_home(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: Djang
     folder = tmp_path_factory.mktemp("demo")
     home = Home(folder / "mulin.sqlite3", folder / "files")
     with django_db_blocker.unblock(), lives_in(home):
-        built = build.build(build.Options(TODAY))
+        built = build.build_demo(build.DemoOptions(TODAY))
     return Home(home.database, home.files, built)
 
 
 @pytest.fixture
 def demo(
     demo_home: Home, django_db_blocker: DjangoDbBlocker, _files_in_a_folder_of_their_own: None
-) -> Iterator[build.Built]:
+) -> Iterator[build.DemoInfo]:
     """Be in the demo; what a test writes there stays for the next, so it writes no more than sessions."""
     with django_db_blocker.unblock(), lives_in(demo_home):
         assert demo_home.built is not None
@@ -86,4 +86,4 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture
 def all_stories() -> list[stories.Story]:
-    return [*stories.load(), *year.running(), *routine.load()]
+    return [*stories.load_stories(), *year.load_running_stories(), *routine.load_routine_stories()]

@@ -11,7 +11,7 @@ from django.urls import resolve, reverse
 
 from mulin.core.gate import ANONYMOUS
 from mulin.core.pages import may_open_url
-from mulin.project.start import Role
+from mulin.project.start import DemoRole
 from tests.queries import MOST_REPEATS, find_repeats, statements
 from tests.trust.walking import Page
 
@@ -37,7 +37,7 @@ def _repeats(client: Client, path: str) -> dict[str, int]:
     return find_repeats(sent, REPEATS.get(_view(path)[0], MOST_REPEATS))
 
 
-def walk(role: Role, *, each: int = 1, strolls: bool = True) -> None:
+def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
     """Every link leads to a page that opens, every form to one that lets her in, and no page sends a query per row.
 
     Of each view so many pages are opened. Only who strolls follows links from one public page to another.

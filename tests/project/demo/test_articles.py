@@ -18,14 +18,14 @@ def test_every_article_reads_as_it_is_meant() -> None:
     known = notation.MarkupVocabulary(
         {str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/"
     )
-    told = {story.key for story in stories.load()}
+    told = {story.key for story in stories.load_stories()}
     used = set()
-    for raw in articles.load():
-        blocks = notation.parse_article_markup(articles.FILL.sub("2026-01-01 到 2026-01-30", raw["text"]), known)
+    for raw in articles.load_articles():
+        blocks = notation.parse_article_markup(articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", raw["text"]), known)
         used |= {type(block) for block in blocks}
         shown = [block.photo for block in blocks if isinstance(block, Picture)]
         assert sorted(shown) == list(range(1, len(raw.get("photos", ())) + 1)), raw["title"]
-        assert {found[1][1:] for found in articles.FILL.finditer(raw["text"]) if found[1][0] == "#"} <= told
+        assert {found[1][1:] for found in articles.PLACEHOLDER.finditer(raw["text"]) if found[1][0] == "#"} <= told
         assert len(raw["title"]) <= 24, raw["title"]
     assert {Heading, Quote, Points, Picture, LiveFigure} <= used
 
@@ -33,12 +33,12 @@ def test_every_article_reads_as_it_is_meant() -> None:
 def test_a_notice_leaves_a_night_and_names_the_right_day() -> None:
     for day in range(1, 15):
         published = date(2026, 11, day)
-        coming = articles.coming("周四", published)
+        coming = articles.compute_next_weekday("周四", published)
         assert coming.isoweekday() == 4
         assert 2 <= (coming - published).days <= 8
 
 
-def test_a_year_of_the_paper(demo: build.Built) -> None:
+def test_a_year_of_the_paper(demo: build.DemoInfo) -> None:
     assert demo.actions
     states = set(Article.objects.values_list("state", flat=True))
     assert states == {State.DRAFT, State.REVIEW, State.SCHEDULED, State.PUBLISHED, State.WITHDRAWN}

@@ -11,7 +11,7 @@ from mulin.project.demo import briefs, build, stories, year
 MOST_ACTIONS = 60
 
 
-def test_the_office_finds_the_hot_topics_that_were_told(demo: build.Built) -> None:
+def test_the_office_finds_the_hot_topics_that_were_told(demo: build.DemoInfo) -> None:
     groups, voices, _called = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
     found = [{voices[at].pk for at in group.members} for group in groups[:3]]
     told = [
@@ -32,7 +32,7 @@ def test_they_cost_few_actions() -> None:
     assert sum(2 + 2 * len(story.also) + len(story.steps) for story in told) <= MOST_ACTIONS
 
 
-def test_each_brief_rests_on_matters_about_its_subject(demo: build.Built) -> None:
+def test_each_brief_rests_on_matters_about_its_subject(demo: build.DemoInfo) -> None:
     for asking, category in briefs.ABOUT.items():
         matters = Brief.objects.get(title=asking.title).matters.all()
         assert matters.count() >= 5

@@ -35,7 +35,7 @@ def test_its_options_are_known() -> None:
     command.add_parser(top.add_subparsers())
     args = top.parse_args(["demo", "--port", "81", "--seed", "4", "--residents", "500", "--fresh", "--no-serve"])
     assert (args.port, args.seed, args.residents, args.fresh, args.no_serve) == (81, 4, 500, True, True)
-    assert args.run is command.run
+    assert args.run is command.run_demo_command
 
 
 def test_a_taken_port_is_passed_over() -> None:
@@ -43,7 +43,7 @@ def test_a_taken_port_is_passed_over() -> None:
         taken.bind((serving.HOST, 0))
         taken.listen()
         port = taken.getsockname()[1]
-        assert serving.free_port(port) > port
+        assert serving.find_free_port(port) > port
 
 
 def test_it_runs_nowhere_but_in_demo_mode(tmp_path: Path) -> None:
@@ -97,7 +97,7 @@ def _answers(address: str) -> int:
 
 @pytest.mark.django_db
 def test_it_leaves_a_database_alone_that_holds_something_else() -> None:
-    assert command._obstacle(None, fresh=False, sqlite=True) == ""
+    assert command._describe_database_problem(None, fresh=False, sqlite=True) == ""
     Place.objects.create(kind="street", code="XX", path="XX/", name="真的街道", name_key="真的街道")
-    assert "holds something else" in command._obstacle(None, fresh=False, sqlite=True)
-    assert "holds something else" in command._obstacle(None, fresh=True, sqlite=True)
+    assert "holds something else" in command._describe_database_problem(None, fresh=False, sqlite=True)
+    assert "holds something else" in command._describe_database_problem(None, fresh=True, sqlite=True)

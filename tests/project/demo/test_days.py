@@ -14,7 +14,7 @@ from pytest_django.plugin import DjangoDbBlocker
 from mulin.core.records.days import start_of_day
 from mulin.project.cli import main
 from mulin.project.demo import build
-from mulin.project.start import KEEPER, ROLES, Role
+from mulin.project.start import KEEPER, ROLES, DemoRole
 from tests.project.demo.conftest import Home, lives_in
 from tests.project.demo.doors import walk
 
@@ -31,7 +31,7 @@ DAYS = {  # each with half of the roles
 def test_every_door_opens_on(
     *,
     today: date,
-    roles: Sequence[Role],
+    roles: Sequence[DemoRole],
     tmp_path: Path,
     settings: Any,
     time_machine: Any,
@@ -41,10 +41,10 @@ def test_every_door_opens_on(
     time_machine.move_to((start_of_day(today) + timedelta(hours=10)).timestamp())
     settings.MULIN_MODE = "demo"
     monkeypatch.setenv("MULIN_MODE", "demo")
-    monkeypatch.setattr(build, "Options", partial(build.Options, communities=("GH", "HB")))
+    monkeypatch.setattr(build, "DemoOptions", partial(build.DemoOptions, communities=("GH", "HB")))
     with django_db_blocker.unblock(), lives_in(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
         assert main(["demo", "--no-serve", "--residents", "220"]) == 0
-        built = build.standing()
+        built = build.find_installed_demo()
         assert built is not None
         assert built.today == today
         for role in roles:

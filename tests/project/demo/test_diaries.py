@@ -9,10 +9,10 @@ from mulin.apps.diary.queries.entries import load_due_diary_items, select_open_d
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.gate import Viewer
 from mulin.project.demo import build
-from mulin.project.demo.diaries import WRITERS, entries
+from mulin.project.demo.diaries import WRITERS, load_diary_entries
 
 
-def test_two_diaries_are_written_through_the_whole_year(demo: build.Built) -> None:
+def test_two_diaries_are_written_through_the_whole_year(demo: build.DemoInfo) -> None:
     kept = Counter(DiaryEntry.objects.values_list("author", flat=True))
     assert len(kept) == len(WRITERS)
     assert min(kept.values()) >= 28
@@ -24,22 +24,22 @@ def test_two_diaries_are_written_through_the_whole_year(demo: build.Built) -> No
     assert DiaryEntry.objects.filter(followed_at__isnull=False).exists()
 
 
-def test_every_door_of_the_diaries_is_one_of_the_demo(demo: build.Built) -> None:
+def test_every_door_of_the_diaries_is_one_of_the_demo(demo: build.DemoInfo) -> None:
     assert not [
         row.door for row in DiaryEntry.objects.exclude(door="").select_related("place") if row.place.kind != "door"
     ]
-    tagged = [raw for name in WRITERS for raw in entries(name) if raw.get("tag")]
+    tagged = [raw for name in WRITERS for raw in load_diary_entries(name) if raw.get("tag")]
     assert DiaryEntry.objects.filter(people__isnull=False).distinct().count() == len(tagged)
 
 
-def test_voices_drawn_from_them_were_answered_or_became_matters(demo: build.Built) -> None:
+def test_voices_drawn_from_them_were_answered_or_became_matters(demo: build.DemoInfo) -> None:
     drawn = Voice.objects.filter(pk__in=DiaryVoice.objects.values("voice"))
     states = Counter(drawn.values_list("state", flat=True))
     assert states[Voice.State.ANSWERED] >= 4
     assert Matter.objects.filter(thread__number__in=drawn.values("thread__number")).count() == 2
 
 
-def test_something_is_late_and_something_due(demo: build.Built) -> None:
+def test_something_is_late_and_something_due(demo: build.DemoInfo) -> None:
     late = [
         one.late
         for author in set(DiaryEntry.objects.values_list("author", flat=True))

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from mulin.project.demo import build
-from mulin.project.start import ROLES, Role
+from mulin.project.start import ROLES, DemoRole
 from tests.project.demo.doors import walk
 
 STROLLING = {"slip", "card", "office"}  # a stranger, a resident, and who has most verbs; in test_days.py a worker
@@ -18,7 +18,7 @@ STROLLING = {"slip", "card", "office"}  # a stranger, a resident, and who has mo
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
 def test_no_door_is_shown_that_stays_shut(
-    demo: build.Built, settings: Any, request: pytest.FixtureRequest, role: Role
+    demo: build.DemoInfo, settings: Any, request: pytest.FixtureRequest, role: DemoRole
 ) -> None:
     settings.MULIN_MODE = "demo"
     if role.key != "office":  # she is led to most paper; the others ask for it, but it is not typeset again
@@ -28,6 +28,6 @@ def test_no_door_is_shown_that_stays_shut(
 
 @pytest.mark.soak
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
-def test_nor_on_the_second_page_of_any_view(demo: build.Built, settings: Any, role: Role) -> None:
+def test_nor_on_the_second_page_of_any_view(demo: build.DemoInfo, settings: Any, role: DemoRole) -> None:
     settings.MULIN_MODE = "demo"
     walk(role, each=2)

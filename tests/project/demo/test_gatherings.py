@@ -11,18 +11,18 @@ from mulin.core.meetings.rules import NO_PROCEDURE, list_action_violations
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.project.demo import build, year
-from mulin.project.demo.telling import number_of
+from mulin.project.demo.telling import get_story_number
 
 
-def test_the_year_has_fifty_three_talks_and_over_twenty_hard_problems_solved(demo: build.Built) -> None:
+def test_the_year_has_fifty_three_talks_and_over_twenty_hard_problems_solved(demo: build.DemoInfo) -> None:
     talks = Meeting.objects.filter(kind="talk", state__in=["held", "minutes", "confirmed"])
     assert talks.count() == 53
     about = talks.values("agenda__about")
     assert Matter.objects.filter(thread__number__in=about, outcome="solved").count() > 20
 
 
-def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.Built) -> None:
-    matter = Matter.objects.get(thread__number=number_of("estate-parking"))
+def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.DemoInfo) -> None:
+    matter = Matter.objects.get(thread__number=get_story_number("estate-parking"))
     resolution = Resolution.objects.get(matters__number=matter.thread.number)
     settled = resolution.matters.values("number")
     voices = Voice.objects.filter(links__undone_at=None, links__matter__thread__number__in=settled)
@@ -33,8 +33,8 @@ def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.
         assert Resolution.objects.get(matters__number=number) == resolution
 
 
-def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.Built) -> None:
-    resolution = Resolution.objects.get(matters__number=number_of("estate-parking"))
+def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.DemoInfo) -> None:
+    resolution = Resolution.objects.get(matters__number=get_story_number("estate-parking"))
     meeting, said = room.compute_meeting_and_room(load_thread_entries(resolution.meeting.thread))
     (broken,) = meeting.broken
     assert (broken.entitled, broken.present, meeting.sitting) == (21, 13, 2)
@@ -44,8 +44,8 @@ def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(
     assert motion.vote.present == 17
 
 
-def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build.Built) -> None:
-    number = number_of("estate-parking")
+def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build.DemoInfo) -> None:
+    number = get_story_number("estate-parking")
     duties = Duty.objects.filter(number=number).order_by("due_on")
     matter = Matter.objects.get(thread__number=number)
     late = [row for row in matter.commitments.all() if row.delivered_at and row.delivered_at.date() > row.due_on]
@@ -58,14 +58,14 @@ def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build
     assert (matter.round, matter.outcome) == (2, "solved")
 
 
-def test_the_whole_leadership_sat_in_the_second_meeting(demo: build.Built) -> None:
-    resolution = Resolution.objects.get(matters__number=number_of("stamp-journey"))
+def test_the_whole_leadership_sat_in_the_second_meeting(demo: build.DemoInfo) -> None:
+    resolution = Resolution.objects.get(matters__number=get_story_number("stamp-journey"))
     asked = resolution.meeting.invitations.values_list("office", flat=True)
     assert len(asked) == 5
     assert set(asked) <= set(resolution.meeting.attendance.values_list("office", flat=True))
 
 
-def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: build.Built) -> None:
+def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: build.DemoInfo) -> None:
     """By hand: two thirds of those entitled must be there, and more than half of the base must be for it.
 
     A collective wants two thirds of all.
@@ -82,7 +82,7 @@ def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: bu
         assert (motion.state == "passed") == enough
 
 
-def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.Built) -> None:
+def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.DemoInfo) -> None:
     _election, council, talk = Meeting.objects.filter(state="noticed").order_by("starts_at").select_related("thread")
     now = start_of_day(demo.today) + year.MORNING
     state = meetings.load_meeting_state(council)

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from mulin.project.demo import layout, neighbourhood
-from mulin.project.demo.layout import Area, Ring, Spot
+from mulin.project.demo.layout import CommunityLayout, Ring, Spot
 
 
 def inside(spot: Spot, ring: Ring) -> bool:
@@ -30,7 +30,7 @@ def apart(one: Ring, other: Ring) -> bool:
 
 @pytest.mark.parametrize("seed", range(12))
 def test_communities_do_not_overlap_and_hold_their_buildings(seed: int) -> None:
-    town = layout.draw(seed)
+    town = layout.generate_town_layout(seed)
     areas = town.areas
     for index, area in enumerate(areas):
         for other in areas[index + 1 :]:
@@ -47,7 +47,7 @@ def test_overlap_would_be_seen() -> None:
 
 
 def test_it_is_as_large_as_it_says() -> None:
-    town = layout.draw(1)
+    town = layout.generate_town_layout(1)
     assert len(town.areas) == 15
     assert 550 <= sum(len(part.buildings) for area in town.areas for part in area.parts) <= 650
     assert len(town.bridges) == 4
@@ -55,21 +55,21 @@ def test_it_is_as_large_as_it_says() -> None:
 
 
 def test_numbers_of_buildings_are_unique_in_a_community() -> None:
-    for area in layout.draw(1).areas:
+    for area in layout.generate_town_layout(1).areas:
         numbers = [house.number for part in area.parts for house in part.buildings]
         assert numbers == list(range(1, len(numbers) + 1))
 
 
 def test_the_same_seed_draws_the_same_town() -> None:
-    assert layout.draw(7) == layout.draw(7)
-    assert layout.draw(7) != layout.draw(8)
+    assert layout.generate_town_layout(7) == layout.generate_town_layout(7)
+    assert layout.generate_town_layout(7) != layout.generate_town_layout(8)
 
 
 def test_coordinates_are_whole_and_the_outline_is_closed() -> None:
-    area: Area = layout.draw(1).get_community_layout("GH")
-    ring = json.loads(neighbourhood.polygon(area.outline))["coordinates"][0]
+    area: CommunityLayout = layout.generate_town_layout(1).get_community_layout("GH")
+    ring = json.loads(neighbourhood.format_geojson_polygon(area.outline))["coordinates"][0]
     assert ring[0] == ring[-1]
     assert [round(value * 10**7) for value in ring[0]] == [
-        layout.lon_e7(area.outline[0]),
-        layout.lat_e7(area.outline[0]),
+        layout.compute_longitude_e7(area.outline[0]),
+        layout.compute_latitude_e7(area.outline[0]),
     ]

@@ -12,7 +12,7 @@ from mulin.apps.voice.models import Commitment
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Listed
 from mulin.project.demo import build
-from mulin.project.spreadsheet.fields import VOICES, guess
+from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
 
 SAVED = {
     "/desk/people/": "姓名",
@@ -51,7 +51,7 @@ OTHERS = {  # lines of the table are not rows of the page
 
 
 @pytest.fixture
-def office(demo: build.Built, settings: object) -> Client:
+def office(demo: build.DemoInfo, settings: object) -> Client:
     settings.MULIN_MODE = "demo"
     client = Client(headers={"accept-language": "en"})
     client.post("/demo/step/office/")
@@ -88,7 +88,7 @@ def test_tables_that_are_longer_than_their_page(office: Client) -> None:
 
 def test_saved_voices_are_known_by_their_number(office: Client) -> None:
     """What is here already must not come in a second time."""
-    assert {"words", "number"} <= guess(VOICES, tuple(_table(office, "/desk/voices/")[0])).keys()
+    assert {"words", "number"} <= guess_column_mapping(VOICES, tuple(_table(office, "/desk/voices/")[0])).keys()
 
 
 def test_the_steward_saves_who_can_sign_in(steward: Client) -> None:

@@ -27,7 +27,7 @@ LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
 
 
 @pytest.mark.parametrize("place", ["", "BG/GH/"])
-def test_every_whole_month_of_the_trend_has_matters(demo: build.Built, place: str) -> None:
+def test_every_whole_month_of_the_trend_has_matters(demo: build.DemoInfo, place: str) -> None:
     office = Viewer(grants=(Grant("office.see", "BG/"),))
     found = compute_overview(office, place=place, span=12, now=timezone.now())
     assert min(found.list_monthly_counts("opened")[:-1]) >= (1 if place else 8)
@@ -35,17 +35,17 @@ def test_every_whole_month_of_the_trend_has_matters(demo: build.Built, place: st
     assert found.buildings
 
 
-def test_activities_take_place_in_many_communities(demo: build.Built) -> None:
+def test_activities_take_place_in_many_communities(demo: build.DemoInfo) -> None:
     assert len({get_community_path(path) for path in Activity.objects.values_list("place_path", flat=True)}) >= 9
 
 
-def test_every_matter_and_activity_has_an_english_title(demo: build.Built) -> None:
+def test_every_matter_and_activity_has_an_english_title(demo: build.DemoInfo) -> None:
     titles = {*Matter.objects.values_list("title", flat=True), *Activity.objects.values_list("title", flat=True)}
     assert titles - set(english.load_subtitles()) == set()
 
 
-def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.Built, settings: object) -> None:
-    address = f"/search/?q={telling.number_of('flagship')}"
+def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.DemoInfo, settings: object) -> None:
+    address = f"/search/?q={telling.get_story_number('flagship')}"
 
     def read_heading(language: str) -> str:
         page = Client(headers={"accept-language": language}).get(address, follow=True).text
@@ -74,10 +74,10 @@ def test_the_worker_prints_one_issue_however_often_the_demo_starts(
     demo_home: Home, django_db_blocker: DjangoDbBlocker, tmp_path: Path
 ) -> None:
     copy = shutil.copytree(demo_home.database.parent, tmp_path / "copy")
-    papers.register()
+    papers.register_newspaper_job()
     with django_db_blocker.unblock(), lives_in(Home(copy / demo_home.database.name, copy / demo_home.files.name)):
         Job.objects.all().delete()  # last night's jobs, which would run first
         for _start in range(2):
-            papers.ask_for_issue(8123)
+            papers.enqueue_latest_issue(8123)
             run_next_job(timezone.now)
         assert list(Issue.objects.values_list("state", "site")) == [("printed", "http://127.0.0.1:8123")]

@@ -12,18 +12,18 @@ from django.utils import timezone
 from mulin.core.language import format_short_date
 from mulin.project.demo import build
 from mulin.project.demo.cast import PASSWORD
-from mulin.project.start import ROLES, card_and_pin, slip_of, slip_story
+from mulin.project.start import ROLES, choose_receipt_story, find_demo_card_and_pin, get_story_receipt
 
 
 @pytest.fixture
-def visitor(demo: build.Built, settings: object) -> Client:
+def visitor(demo: build.DemoInfo, settings: object) -> Client:
     settings.MULIN_MODE = "demo"
     return Client()
 
 
 @pytest.mark.parametrize("mode", ["test", "production"])
 @pytest.mark.parametrize("path", ["/demo/", "/tour/", "/tour/tamper/", "/tour/fill/", "/demo/step/worker/"])
-def test_outside_the_demo_it_does_not_exist(demo: build.Built, settings: object, mode: str, path: str) -> None:
+def test_outside_the_demo_it_does_not_exist(demo: build.DemoInfo, settings: object, mode: str, path: str) -> None:
     settings.MULIN_MODE = mode
     client = Client()
     assert client.get(path).status_code == 404
@@ -52,7 +52,7 @@ def test_looking_at_a_role_does_not_step_into_it(visitor: Client) -> None:
 
 def test_another_role_leaves_nothing_of_the_one_before(visitor: Client) -> None:
     visitor.post("/demo/step/slip/")
-    number, _secret = slip_of(slip_story())
+    number, _secret = get_story_receipt(choose_receipt_story())
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 200
     visitor.post("/demo/step/unit/")
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 404
@@ -68,14 +68,14 @@ def test_it_gives_the_day_of_a_list_that_lets_one_elect_today(visitor: Client) -
 
 
 def test_the_slip_waits_to_be_judged(visitor: Client) -> None:
-    assert slip_story() == "now-bench-slats"
-    number, secret = slip_of("now-bench-slats")
+    assert choose_receipt_story() == "now-bench-slats"
+    number, secret = get_story_receipt("now-bench-slats")
     answer = visitor.post("/slip/", {"number": number, "secret": secret})
     assert answer["Location"] == reverse("voice:slip", args=[number])
 
 
 def test_the_card_is_one_that_a_resident_holds(visitor: Client) -> None:
-    found = card_and_pin()
+    found = find_demo_card_and_pin()
     assert found is not None
     card, pin = found
     assert card.person.place_path.startswith("BG/GH/")

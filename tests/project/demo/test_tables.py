@@ -33,7 +33,7 @@ def contents(file: Path) -> dict[str, object]:
 def test_the_dump_and_later_migrations_give_the_same_tables_and_rows(tmp_path: Path) -> None:
     dumped, migrated = (Home(tmp_path / name, tmp_path / "files") for name in ("dumped", "migrated"))
     with lives_in(dumped):
-        build.make_tables()
+        build.migrate_database()
     with lives_in(migrated):
         call_command("migrate", verbosity=0)
     assert contents(dumped.database) == contents(migrated.database)

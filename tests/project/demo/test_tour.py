@@ -11,12 +11,12 @@ from django.urls import reverse
 from mulin.core.records.models import Chain, Entry
 from mulin.project import tamper
 from mulin.project.demo import build, telling
-from mulin.project.demo.stories import flagship
+from mulin.project.demo.stories import get_tour_story
 from tests.apps.sheets.desks import Desk, read_rows
 
 
 @pytest.fixture
-def visitor(demo: build.Built, settings: object) -> Client:
+def visitor(demo: build.DemoInfo, settings: object) -> Client:
     settings.MULIN_MODE = "demo"
     return Client()
 
@@ -25,7 +25,7 @@ def test_every_panel_tells_its_record_in_both_languages(visitor: Client) -> None
     answer = visitor.get("/tour/")
     assert answer.status_code == 200
     told = answer.content.decode()
-    story = flagship()
+    story = get_tour_story()
     assert story.first.words.strip() in told
     for step in story.steps:
         shown = ("text", "text_en", "what", "what_en", "comment", "comment_en")
@@ -49,7 +49,7 @@ def test_its_links_lead_somewhere(visitor: Client) -> None:
 
 def test_the_slip_it_shows_opens(visitor: Client) -> None:
     told = visitor.get("/tour/").content.decode()
-    number = telling.number_of("flagship")
+    number = telling.get_story_number("flagship")
     found = re.search(r'tourslip__secret">([0-9A-Z-]+)<', told)
     assert found is not None
     answer = visitor.post("/slip/", {"number": number, "secret": found[1]})
@@ -64,8 +64,10 @@ def test_the_button_shows_red_for_the_copies_and_green_for_the_original(visitor:
     assert list(Entry.objects.order_by("seq").values_list("hash", "payload")) == before
 
 
-def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo: build.Built) -> None:
-    found = tamper.tamper(telling.number_of("flagship"), verb="promised", field="what", word="焊上", other="绑好")
+def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo: build.DemoInfo) -> None:
+    found = tamper.simulate_tampering(
+        telling.get_story_number("flagship"), verb="promised", field="what", word="焊上", other="绑好"
+    )
     assert found is not None
     assert found.original.whole
     assert found.original.code == found.day.code
@@ -77,15 +79,22 @@ def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo
     assert found.entries <= Chain.objects.get(name="register").seq
 
 
-def test_a_change_that_changes_nothing_is_not_caught(demo: build.Built) -> None:
-    found = tamper.tamper(telling.number_of("flagship"), verb="promised", field="what", word="焊上", other="焊上")
+def test_a_change_that_changes_nothing_is_not_caught(demo: build.DemoInfo) -> None:
+    found = tamper.simulate_tampering(
+        telling.get_story_number("flagship"), verb="promised", field="what", word="焊上", other="焊上"
+    )
     assert found is not None
     assert found.clumsy.whole
     assert found.clever.whole
 
 
-def test_a_word_that_is_not_there_cannot_be_changed(demo: build.Built) -> None:
-    assert tamper.tamper(telling.number_of("flagship"), verb="promised", field="what", word="没有", other="有") is None
+def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> None:
+    assert (
+        tamper.simulate_tampering(
+            telling.get_story_number("flagship"), verb="promised", field="what", word="没有", other="有"
+        )
+        is None
+    )
 
 
 def test_its_form_is_filled_from_the_roll_with_two_presses(visitor: Client) -> None:

@@ -10,7 +10,7 @@ from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.project.demo import pictures, year
 from mulin.project.demo.layout import COMMUNITIES
 from mulin.project.demo.stories import Story
-from mulin.project.demo.units import OF_THE_STREET, OFFICE, PROPERTY_NAMES
+from mulin.project.demo.units import OFFICE, PROPERTY_NAMES, SUBDISTRICT_UNITS
 
 NOT_PROSE = {"how", "to", "reason", "photo"}
 
@@ -26,7 +26,7 @@ def texts(told: list[Story]) -> Iterator[tuple[str, str]]:
                 if isinstance(value, str) and name not in NOT_PROSE and not name.endswith("_en"):
                     yield f"{story.key} step {index}", value
     for file in ("answered", "waiting"):
-        for index, raw in enumerate(year.everyday(file)):
+        for index, raw in enumerate(year.load_everyday_voices(file)):
             for name in ("words", "answer", "refer"):
                 yield f"{file} {index}", raw.get(name, "")
 
@@ -46,7 +46,7 @@ def test_no_sentence_is_said_twice(all_stories: list[Story]) -> None:
 
 
 def test_stories_name_only_what_there_is(all_stories: list[Story]) -> None:
-    units = {OFFICE, *(f"street:{key}" for key, *_more in OF_THE_STREET)}
+    units = {OFFICE, *(f"street:{key}" for key, *_more in SUBDISTRICT_UNITS)}
     units |= {f"{plan.code}:committee" for plan in COMMUNITIES} | {f"{code}:property" for code in PROPERTY_NAMES}
     asked = {story.ask for story in all_stories}
     asked |= {step.text("to") for story in all_stories for step in story.steps if step.do == "assign"}
@@ -59,9 +59,9 @@ def test_stories_name_only_what_there_is(all_stories: list[Story]) -> None:
 def test_every_photo_has_something_drawn_and_is_the_same_every_time(all_stories: list[Story]) -> None:
     captions = [(step.text("photo"), story.key) for story in all_stories for step in story.steps if step.text("photo")]
     assert len(captions) > 100
-    assert all(1 <= len(pictures.things(caption)) <= 3 for caption, _key in captions)
+    assert all(1 <= len(pictures.choose_object_painters(caption)) <= 3 for caption, _key in captions)
     some = captions[::25]
-    drawn = [pictures.photo(*caption) for caption in some]
-    assert drawn == [pictures.photo(*caption) for caption in some]
+    drawn = [pictures.get_demo_photo(*caption) for caption in some]
+    assert drawn == [pictures.get_demo_photo(*caption) for caption in some]
     assert len(set(drawn)) == len(some)
     assert all(image.startswith(b"\xff\xd8") for image in drawn)

@@ -27,14 +27,14 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.definitions import shift_month
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.project.demo import build, diaries, hotline, year
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.portal import recount
 from tests.project.demo.conftest import FEW, TODAY, Home, lives_in
 
 
-def test_it_is_a_year_of_life(demo: build.Built, all_stories: list[object]) -> None:
+def test_it_is_a_year_of_life(demo: build.DemoInfo, all_stories: list[object]) -> None:
     outcomes = Counter(Matter.objects.values_list("outcome", flat=True))
-    from_diaries = sum("title" in raw for writer in diaries.WRITERS for raw in diaries.entries(writer))
+    from_diaries = sum("title" in raw for writer in diaries.WRITERS for raw in diaries.load_diary_entries(writer))
     pledged = Pledge.objects.exclude(number="").count()
     assert sum(outcomes.values()) - from_diaries - pledged - hotline.MATTERS == len(all_stories) >= 60
     not_solved = sum(outcomes.values()) - pledged - outcomes[Outcome.SOLVED]
@@ -45,14 +45,14 @@ def test_it_is_a_year_of_life(demo: build.Built, all_stories: list[object]) -> N
     assert Place.objects.filter(kind__in=[Kind.COMMUNITY, Kind.VILLAGE]).count() == 15
 
 
-def test_one_election_is_over_and_one_is_today(demo: build.Built) -> None:
+def test_one_election_is_over_and_one_is_today(demo: build.DemoInfo) -> None:
     over, coming = Election.objects.order_by("starts_at")
     assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
     assert (coming.phase, to_local_date(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
     assert load_election_file(coming).headcount == (41, 38)
 
 
-def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.Built) -> None:
+def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.DemoInfo) -> None:
     assert Counter(Helper.objects.values_list("kind", flat=True)) == {"party": 101, "volunteer": 1000}  # one left
     assert Pair.objects.filter(state=Pair.State.ACTIVE).count() >= 1095  # a helper may have left this week
     assert Visit.objects.filter(state=Visit.State.CONFIRMED).datetimes("ended_at", "month").count() >= 11
@@ -61,18 +61,18 @@ def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.
     assert FollowUp.objects.filter(kind=FollowUp.Kind.NOT_MET, done_at=None).exists()
 
 
-def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo: build.Built) -> None:
+def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo: build.DemoInfo) -> None:
     month = shift_month(demo.today, -1)
     assert Measured.objects.values("month").distinct().count() == 12
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
     assert recount.of(measuring.compute_monthly_indicators(month, "BG/")) == recount.Recount(month).sums
 
 
-def test_nothing_is_wrong_with_it(demo: build.Built) -> None:
+def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_every_day_until_yesterday_is_sealed(demo: build.Built) -> None:
+def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:
     today = to_local_date(timezone.now())
     days = list(Day.objects.order_by("date").values_list("date", flat=True))
     assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)  # a visitor of a later day seals the days before
@@ -80,13 +80,13 @@ def test_every_day_until_yesterday_is_sealed(demo: build.Built) -> None:
     assert len(days) >= 365
 
 
-def test_time_only_goes_forward(demo: build.Built) -> None:
+def test_time_only_goes_forward(demo: build.DemoInfo) -> None:
     moments = list(Entry.objects.order_by("seq").values_list("at", flat=True))
     assert moments == sorted(moments)
     assert to_local_date(moments[-1]) <= max(TODAY, to_local_date(timezone.now()))
 
 
-def test_something_waits_at_every_stage(demo: build.Built) -> None:
+def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
     phases = Counter(Matter.objects.values_list("phase", flat=True))
     for phase in (Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED, Phase.PROMISED, Phase.PLANNED, Phase.DONE):
         assert phases[phase] >= 1, phase
@@ -99,7 +99,7 @@ def test_something_waits_at_every_stage(demo: build.Built) -> None:
     assert Meeting.objects.filter(state__in=HELD_STATES).count() >= 3
 
 
-def test_hotline_tickets_have_deadlines_that_rule(demo: build.Built) -> None:
+def test_hotline_tickets_have_deadlines_that_rule(demo: build.DemoInfo) -> None:
     tickets = Voice.objects.filter(ticket_due_at__isnull=False).order_by("pk")
     assert [(one.replied_at is not None, one.confidential) for one in tickets] == [
         (True, False),
@@ -111,7 +111,7 @@ def test_hotline_tickets_have_deadlines_that_rule(demo: build.Built) -> None:
     assert promised.due_at == promised.ticket_due_at < start_of_day(promised.commitments.get().due_on)
 
 
-def test_danger_is_answered_within_two_hours(demo: build.Built) -> None:
+def test_danger_is_answered_within_two_hours(demo: build.DemoInfo) -> None:
     dangers = Matter.objects.filter(klass="danger")
     assert dangers.count() >= 5
     for matter in dangers:
@@ -119,13 +119,13 @@ def test_danger_is_answered_within_two_hours(demo: build.Built) -> None:
         assert first.at - matter.clock_start <= timedelta(hours=2), matter
 
 
-def test_what_was_delivered_can_be_seen(demo: build.Built, demo_home: Home) -> None:
+def test_what_was_delivered_can_be_seen(demo: build.DemoInfo, demo_home: Home) -> None:
     rows = Attachment.objects.all()
     assert rows.count() >= 100
     assert all((demo_home.files / row.path).is_file() for row in rows)
 
 
-def test_nobody_who_owned_a_matter_judged_it(demo: build.Built) -> None:
+def test_nobody_who_owned_a_matter_judged_it(demo: build.DemoInfo) -> None:
     units = {f"login:{uuid}" for uuid in Login.objects.filter(kind=Login.Kind.UNIT).values_list("uuid", flat=True)}
     assert units
     assert not Entry.objects.filter(verb="judged", actor__in=units).exists()
@@ -147,7 +147,7 @@ def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker:
     """The end of the register that the same seed and day gave in a file of its own."""
     folder = tmp_path_factory.mktemp("another")
     with django_db_blocker.unblock(), lives_in(Home(folder / "mulin.sqlite3", folder / "files")):
-        build.build(FEW)
+        build.build_demo(FEW)
         return _head()
 
 
@@ -155,14 +155,14 @@ def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker:
 @pytest.mark.django_db
 def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> None:
     """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
-    assert build.is_empty()
-    built = build.fill(FEW)
-    assert build.standing() == built
-    assert not build.is_empty()
+    assert build.is_database_empty()
+    built = build.seed_database(FEW)
+    assert build.find_installed_demo() == built
+    assert not build.is_database_empty()
     assert _head() == head_of_another
     assert head_of_another[0] > 200
     said = Entry.objects.count()
-    tick(start_of_day(TODAY) + year.MORNING)
+    run_minute_tick(start_of_day(TODAY) + year.MORNING)
     assert Entry.objects.count() == said  # what falls due was done already; doing it again changes nothing
     assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
 
@@ -172,6 +172,6 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> 
 def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPatch) -> None:
     found = checks.Finding("#1", "不对")
     monkeypatch.setattr(checks, "run_integrity_checks", lambda: iter([found]))
-    monkeypatch.setattr(year, "live", lambda *_args, **_words: None)
+    monkeypatch.setattr(year, "seed_demo_year", lambda *_args, **_words: None)
     with pytest.raises(build.DemoIsWrong, match="#1"):
-        build.fill(build.Options(TODAY, residents=60, communities=("CP",)))
+        build.seed_database(build.DemoOptions(TODAY, residents=60, communities=("CP",)))

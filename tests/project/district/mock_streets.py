@@ -19,7 +19,7 @@ from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.core.gate import SYSTEM
 from mulin.project.district import actions, reading
 from mulin.project.district.models import Street
-from mulin.project.district.shapes import MONTHLY
+from mulin.project.district.shapes import MONTHLY_COUNTS
 
 TOKEN = "a-token-of-22-signs_ab"
 
@@ -59,7 +59,9 @@ class MockStreet:
                 "months": months,
                 "least": 10,
                 "categories": [],
-                "monthly": [{"month": months[-1], "category": "shared", **dict.fromkeys(MONTHLY, 0), **self.counts}],
+                "monthly": [
+                    {"month": months[-1], "category": "shared", **dict.fromkeys(MONTHLY_COUNTS, 0), **self.counts}
+                ],
                 "standing": [{"category": "shared", "running": 3, "late": 1, "week": 0}],
                 "requests": [{"month": month, "heard": 0} for month in months],
                 "waiting": 0,
@@ -124,4 +126,4 @@ def mock_streets() -> Iterator[Callable[[str], MockStreet]]:
 
 
 def read_all() -> None:
-    reading.read_streets(list(Street.objects.filter(removed_at=None)), timezone.now())
+    reading.poll_streets(list(Street.objects.filter(removed_at=None)), timezone.now())

@@ -16,9 +16,9 @@ from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.refusals import Refusal
 from mulin.project.district import actions, client, reading
-from mulin.project.district.addresses import read_address
+from mulin.project.district.addresses import parse_street_url
 from mulin.project.district.models import Alarm, Street
-from mulin.project.upkeep.alerts import troubles
+from mulin.project.upkeep.alerts import list_grave_problems
 from tests.browsers import signed_in
 from tests.project.district.mock_streets import TOKEN, read_all, serving
 from tests.queries import statements
@@ -48,7 +48,7 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
     large.counts["solved"] = 40
     read_all()
     assert total(office)[4] == "50%"
-    actions.place_street(street=second, position=1, by=SYSTEM)
+    actions.reorder_street(street=second, position=1, by=SYSTEM)
     assert [row["街道"] for row in exported(office)] == ["大街道", "小街道", "合计"]
 
 
@@ -95,7 +95,7 @@ def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, offic
         rows = exported(later, "&span=1")
         assert [(row["受理"], row["在办"]) for row in rows] == [("", ""), ("5", "3"), ("5", "3")]
         assert rows[-1]["数据情况"].startswith("缺：甲街道")
-        assert "有街道一天以上没有应答。" in troubles(timezone.now())
+        assert "有街道一天以上没有应答。" in list_grave_problems(timezone.now())
 
 
 def trickle(handler):
@@ -125,7 +125,7 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     street = start("甲街道")
     street.counts = {"opened": 7}
     street.add()
-    monkeypatch.setattr(client, "LARGEST", 20_000)
+    monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 20_000)
     monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5 if problem == "slow" else 20)
     street.counts, street.instead[part] = {"opened": 8}, answer
     read_all()
@@ -177,7 +177,7 @@ def test_the_token_does_not_follow_a_redirect(start):
 )
 def test_addresses_that_are_refused_unasked(typed):
     with pytest.raises(Refusal):
-        read_address(typed)
+        parse_street_url(typed)
 
 
 def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
@@ -189,8 +189,8 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
         with pytest.raises(Refusal, match="已经接入了"):
             actions.add_street(address=second, token=TOKEN, **how)
         with pytest.raises(Refusal, match="不是同一本"):
-            actions.move_street(street=row, address=other.address, **how)
-        actions.move_street(street=row, address=f"{second}/desk/", **how)
+            actions.change_street_address(street=row, address=other.address, **how)
+        actions.change_street_address(street=row, address=f"{second}/desk/", **how)
         assert Street.objects.get().address == second
     actions.remove_street(street=row, **how)
     assert (Street.objects.get().token, office.get(PAGE).context["rows"]) == ("", [])
@@ -211,7 +211,7 @@ def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(st
     streets[0].instead["status"] = 500
     now = timezone.now()
     for _twice in range(2):
-        reading.ask_due(now)
+        reading.queue_hourly_poll(now)
     assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
     assert (Job.objects.count(), total(office)[0]) == (1, 12)
     with statements() as many:
@@ -230,7 +230,7 @@ def test_the_administrator_adds_a_street_in_the_browser(start, world):
 
 
 def test_an_ordinary_street_sees_none_of_it(office, settings):
-    reading.ask_due(timezone.now())
+    reading.queue_hourly_poll(timezone.now())
     assert not Job.objects.exists()
     assert PAGE not in office.get("/desk/menu/").text
     assert [office.get(PAGE + path).status_code for path in ("", "streets/", "methods/")] == [404] * 3

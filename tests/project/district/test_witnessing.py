@@ -9,9 +9,9 @@ from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
 from mulin.project.district import actions, reading
-from mulin.project.district.fetching import Question, fetch_street_reading
+from mulin.project.district.fetching import PollRequest, fetch_street_reading
 from mulin.project.district.models import Alarm, Street, WitnessedCode
-from mulin.project.upkeep.alerts import troubles
+from mulin.project.upkeep.alerts import list_grave_problems
 from tests.project.district.mock_streets import TOKEN, digest, read_all
 
 ALERT = "有街道的历史记录和区里留存的不一致。"
@@ -55,12 +55,12 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
     read_all()
     url, pages = Alarm.objects.get().url, ("/desk/", "/desk/district/")
     assert [url in office.get(page).text for page in pages] == [True, True]
-    assert ALERT in troubles(timezone.now())
+    assert ALERT in list_grave_problems(timezone.now())
     assert office.post(url, {"do": "acknowledge", "reason": " "}).status_code == 422
     assert office.post(url, {"do": "acknowledge", "reason": "从备份恢复过"}).status_code == 302
     assert office.post(url, {"do": "acknowledge", "reason": "别的说法"}).status_code == 422
     assert [url in office.get(page).text for page in pages] == [False, False]
-    assert ALERT not in troubles(timezone.now())
+    assert ALERT not in list_grave_problems(timezone.now())
     for page in (url, row.url):
         assert all(text in office.get(page).text for text in ("从备份恢复过", "BBBB-BBBB-BBBB", "ZZZZ-ZZZZ-ZZZZ"))
     with pytest.raises(DatabaseError), transaction.atomic():
@@ -74,10 +74,10 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
 def test_an_overtaken_answer_is_dropped(start):
     street = start("甲街道")
     row = street.add()
-    early = fetch_street_reading(Question(street.address, TOKEN, ["2026-01", "2026-02"], row.head_seq))
+    early = fetch_street_reading(PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], row.head_seq))
     street.entries.append(digest("new"))
     read_all()
-    reading.keep_reading(row, early, timezone.now())
+    reading.store_poll_result(row, early, timezone.now())
     assert (Alarm.objects.count(), Street.objects.get().head_seq) == (0, 6)
 
 

@@ -10,19 +10,19 @@ from mulin.apps.sharing.actions.setup import open_lending_station
 from mulin.project import messages
 from mulin.project.imports import history, lists, undoing, workbooks
 from mulin.project.imports.models import Import
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.apps.sharing.shelves import facility
 
 UNCHECKED = {
-    history.begin: Open("it only notes that a file was read; `bring_in` checks each row"),
-    lists.ask_questions: Open("it writes nothing"),
-    workbooks.find_waiting: Open("it writes nothing"),
-    workbooks.offer_sheets: Open("it writes nothing"),
-    messages.run: Open("only the operator's command calls it, and `bring_in` checks each row"),
-    undoing.step: Step(undoing.undo),
+    history.create_import_record: Open("it only notes that a file was read; `bring_in` checks each row"),
+    lists.prepare_import_draft: Open("it writes nothing"),
+    workbooks.find_unfinished_workbook: Open("it writes nothing"),
+    workbooks.list_sheet_choices: Open("it writes nothing"),
+    messages.import_messages_file: Open("only the operator's command calls it, and `bring_in` checks each row"),
+    undoing.undo_next_batch: Step(undoing.undo_whole_import),
 }
 LISTS = {  # by kind: who may bring it in, and a list of one row
     "places": ("places.edit", "类别,代号,名称,在哪里下面\n楼栋,7,7幢,桂花新村社区"),
@@ -47,32 +47,39 @@ LISTS = {  # by kind: who may bring it in, and a list of one row
 
 
 def arguments(s: Scene, kind: str, text: str) -> tuple[Any, ...]:
-    sheet = read(text.format(ahead=s.today + timedelta(days=300)).encode())
-    return lists.KINDS[kind], sheet, guess(lists.KINDS[kind].fields, sheet.head)
+    sheet = read_spreadsheet(text.format(ahead=s.today + timedelta(days=300)).encode())
+    return lists.IMPORT_TYPES[kind], sheet, guess_column_mapping(lists.IMPORT_TYPES[kind].fields, sheet.head)
 
 
 def wrote(plan: Any) -> bool:
     return bool(plan.new) and not plan.problems
 
 
-@who_may({lists.bring_in: "people.edit"})
+@who_may({lists.import_list: "people.edit"})
 def test_bringing_in_each_kind_of_list(s: Scene) -> None:
-    assert LISTS.keys() == lists.KINDS.keys(), "give the new kind of list a line"
+    assert LISTS.keys() == lists.IMPORT_TYPES.keys(), "give the new kind of list a line"
     open_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (line, text) in LISTS.items():
         how = {"allowed": "" if kind == "people" else line, "by": s.steward if kind == "logins" else s.secretary}
-        s.do(lists.bring_in, *arguments(s, kind, text), community=s.world.gh, succeeded=wrote, **how)
+        s.do(lists.import_list, *arguments(s, kind, text), community=s.world.gh, succeeded=wrote, **how)
 
 
-@who_may({undoing.begin: "people.edit or importer and people.edit anywhere", undoing.undo: "people.edit"})
+@who_may(
+    {
+        undoing.begin_import_undo: "people.edit or importer and people.edit anywhere",
+        undoing.undo_whole_import: "people.edit",
+    }
+)
 def test_undoing_a_list(s: Scene) -> None:
     for name in ("赵春兰", "钱秋生"):
-        source = history.begin(kind="people", name="名单.csv", data=name.encode(), by=s.worker, now=s.now)
+        source = history.create_import_record(
+            kind="people", name="名单.csv", data=name.encode(), by=s.worker, now=s.now
+        )
         listed = arguments(s, "people", f"姓名,门牌\n{name},3-201")
-        lists.bring_in(*listed, community=s.world.gh, source=source, by=s.worker, now=s.now)
-        history.finish(source)
+        lists.import_list(*listed, community=s.world.gh, source=source, by=s.worker, now=s.now)
+        history.mark_import_done(source)
     first, second = Import.objects.order_by("pk")
-    s.do(undoing.undo, first, by=s.colleague)
+    s.do(undoing.undo_whole_import, first, by=s.colleague)
     s.party("importer", s.worker)
-    s.do(undoing.begin, second, by=s.colleague)
+    s.do(undoing.begin_import_undo, second, by=s.colleague)

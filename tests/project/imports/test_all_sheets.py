@@ -8,8 +8,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from mulin.core.people.models import Person
 from mulin.project.imports import staging
-from mulin.project.imports.command import add_parser
-from mulin.project.imports.workbooks import find_community
+from mulin.project.imports.command import add_list_import_parsers
+from mulin.project.imports.workbooks import find_sheet_community
 from tests.core.nouns import build, client
 from tests.project.spreadsheet.files import xlsx
 
@@ -58,7 +58,7 @@ def test_a_sheet_is_named_after_its_community():
         "Sheet1",
         "银杏路",
     )
-    found = [place and place.code for place in map(find_community, names)]
+    found = [place and place.code for place in map(find_sheet_community, names)]
     assert found == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
 
 
@@ -72,7 +72,7 @@ def test_the_office_imports_one_sheet_after_the_other(town):
     page = press(office, page, "接着检查“白云村”")
     assert ("请写是哪个社区" in page.text, "还有工作表" in page.text, stored()) == (True, False, STORED)
     press(office, page, "不导入了")
-    assert list(staging.folder().iterdir()) == []
+    assert list(staging.get_uploads_folder().iterdir()) == []
 
 
 def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
@@ -87,7 +87,7 @@ def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
 
 def test_the_command_reads_all_sheets(tmp_path, capsys):
     parser, path = argparse.ArgumentParser(), tmp_path / "各村.xlsx"
-    add_parser(parser.add_subparsers(required=True))
+    add_list_import_parsers(parser.add_subparsers(required=True))
     path.write_bytes(BOOK)
 
     def run(*options):

@@ -9,9 +9,9 @@ from mulin.apps.collective.actions.books import open_books
 from mulin.core.csv_export import build_csv
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import hints
-from mulin.project.imports.lists import KINDS
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.project.imports.test_import_pages import body, client, upload
 from tests.world import build
 
@@ -19,12 +19,15 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
-@pytest.mark.parametrize("code", KINDS)
+@pytest.mark.parametrize("code", IMPORT_TYPES)
 def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) -> None:
     with translation.override(language):
-        heads, labels = hints.heads(KINDS[code]), [str(one.label) for one in KINDS[code].fields if one.offered]
+        heads, labels = (
+            hints.build_template_headings(IMPORT_TYPES[code]),
+            [str(one.label) for one in IMPORT_TYPES[code].fields if one.offered],
+        )
     assert heads != labels
-    sheet = read(build_csv([heads, ["甲"] * len(heads)]))
+    sheet = read_spreadsheet(build_csv([heads, ["甲"] * len(heads)]))
     assert list(sheet.head) == labels
     assert len(sheet.lines) == 1
 
@@ -33,13 +36,18 @@ def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) 
 def test_every_word_that_is_offered_is_read(language: str, colon: str, mark: str) -> None:
     open_books(place=build().gh, kind="collective", name="甲", by=SYSTEM, now=timezone.now())
     with translation.override(language):
-        lists = [(kind, *column) for kind in KINDS.values() for column in hints.columns(kind) if colon in column[1]]
+        lists = [
+            (kind, *column)
+            for kind in IMPORT_TYPES.values()
+            for column in hints.list_column_hints(kind)
+            if colon in column[1]
+        ]
         assert len(lists) >= 14
         for kind, field, hint in lists:
             words = [*hint.partition(colon)[2].split(mark), "城堡"]
             rows = [[word if one == field else "甲" for one in kind.fields if one.offered] for word in words]
-            sheet = read(build_csv([hints.heads(kind), *rows]))
-            plan = kind.make(by=SYSTEM, now=timezone.now()).check(sheet, guess(kind.fields, sheet.head))
+            sheet = read_spreadsheet(build_csv([hints.build_template_headings(kind), *rows]))
+            plan = kind.make(by=SYSTEM, now=timezone.now()).check(sheet, guess_column_mapping(kind.fields, sheet.head))
             assert [words[one.line - 2] for one in plan.problems if one.column == field.label] == ["城堡"], hint
 
 

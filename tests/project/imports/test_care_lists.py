@@ -7,10 +7,10 @@ import pytest
 from mulin.apps.care.models import Assessment, Helper
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.imports.plan import Plan
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.apps.care.town import person
 from tests.world import NOON, World, build
 
@@ -30,9 +30,9 @@ def world() -> World:
     return build()
 
 
-def run(kind: str, text: str, by: Viewer) -> Plan:
-    sheet, what = read(text.encode()), KINDS[kind]
-    return bring_in(what, sheet, guess(what.fields, sheet.head), by=by, now=NOON)
+def run(kind: str, text: str, by: Viewer) -> ImportPlan:
+    sheet, what = read_spreadsheet(text.encode()), IMPORT_TYPES[kind]
+    return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=by, now=NOON)
 
 
 def test_a_teams_roll_makes_helpers_once(world: World) -> None:

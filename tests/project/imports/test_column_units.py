@@ -3,19 +3,19 @@
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.project.imports.lists import COMMON_STEPS, KINDS
-from mulin.project.imports.quantities import show_sum
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import COMMON_STEPS, IMPORT_TYPES
+from mulin.project.imports.quantities import format_money_with_scale
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.project.spreadsheet.files import xlsx
 
 OPEN = ("", "none")
 
 
 def draft_of(data, kind="assets", **given):
-    sheet, fields = read(data if isinstance(data, bytes) else data.encode()), KINDS[kind].fields
-    draft = Draft(sheet, fields, guess(fields, sheet.head), by=SYSTEM, given=given)
+    sheet, fields = read_spreadsheet(data if isinstance(data, bytes) else data.encode()), IMPORT_TYPES[kind].fields
+    draft = ImportDraft(sheet, fields, guess_column_mapping(fields, sheet.head), by=SYSTEM, given=given)
     draft.run_steps(COMMON_STEPS)
     return draft
 
@@ -97,7 +97,7 @@ def test_cells_with_their_own_unit_need_no_question():
      (123_456_78, "123,456.78 元（≈12.35 万元）")],
 )  # fmt: skip
 def test_large_sums_are_also_shown_in_wan_or_yi(fen, said):
-    assert show_sum(fen) == said
+    assert format_money_with_scale(fen) == said
 
 
 @pytest.mark.parametrize(

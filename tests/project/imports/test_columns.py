@@ -5,24 +5,24 @@ from __future__ import annotations
 import pytest
 from django.utils import translation
 
-from mulin.project.imports.lists import KINDS, Kind
-from mulin.project.spreadsheet import Cell, read
-from mulin.project.spreadsheet.field import Field
-from mulin.project.spreadsheet.fields import FACILITIES, PEOPLE, VOICES, doubted, guess
+from mulin.project.imports.lists import IMPORT_TYPES, ImportType
+from mulin.project.spreadsheet import SheetCell, read_spreadsheet
+from mulin.project.spreadsheet.field import ImportField
+from mulin.project.spreadsheet.fields import FACILITIES, PEOPLE, VOICES, find_ambiguous_fields, guess_column_mapping
 
 YEAR, COMMUNITY = (next(one for one in PEOPLE if one.code == code) for code in ("birth_year", "community"))
 WHEELS = next(one for one in FACILITIES if one.code == "step_free")
 
 
-@pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
+@pytest.mark.parametrize("kind", IMPORT_TYPES.values(), ids=IMPORT_TYPES)
 @pytest.mark.parametrize("printed", ["zh-hans", "en"])
 @pytest.mark.parametrize("reader", ["zh-hans", "en"])
-def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: Kind, printed: str, reader: str) -> None:
+def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: ImportType, printed: str, reader: str) -> None:
     offered = [one for one in kind.fields if one.offered]
     with translation.override(printed):
         head = tuple(str(one.label) for one in offered)
     with translation.override(reader):
-        assert guess(kind.fields, head) == {one.code: column for column, one in enumerate(offered)}
+        assert guess_column_mapping(kind.fields, head) == {one.code: column for column, one in enumerate(offered)}
 
 
 @pytest.mark.parametrize(
@@ -37,14 +37,16 @@ def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: Kind, printed: str, 
         (WHEELS, "无", "无"),
     ],
 )
-def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(field: Field, text: str, kept: str) -> None:
-    assert field.normalize_cell(Cell(text)).text == kept
+def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(
+    field: ImportField, text: str, kept: str
+) -> None:
+    assert field.normalize_cell(SheetCell(text)).text == kept
 
 
 def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
     building = next(one for one in PEOPLE if one.code == "building")
-    assert [building.normalize_cell(Cell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
-    assert YEAR.normalize_cell(Cell("1944.0")).text == "1944.0"  # read by its own rule
+    assert [building.normalize_cell(SheetCell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
+    assert YEAR.normalize_cell(SheetCell("1944.0")).text == "1944.0"  # read by its own rule
 
 
 @pytest.mark.parametrize(
@@ -63,11 +65,11 @@ def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
     ],
 )
 def test_a_column_about_somebody_else_is_not_read(
-    fields: tuple[Field, ...], heads: str, mapped: dict[str, int]
+    fields: tuple[ImportField, ...], heads: str, mapped: dict[str, int]
 ) -> None:
-    sheet = read(f"{heads}\n1,1,1,1\n".encode())
-    assert guess(fields, sheet.head) == mapped
+    sheet = read_spreadsheet(f"{heads}\n1,1,1,1\n".encode())
+    assert guess_column_mapping(fields, sheet.head) == mapped
 
 
 def test_members_beside_the_head_of_a_household_are_asked_about() -> None:
-    assert doubted(PEOPLE, ("户主", "家庭成员", "门牌")) == {"name": ("户主", "家庭成员")}
+    assert find_ambiguous_fields(PEOPLE, ("户主", "家庭成员", "门牌")) == {"name": ("户主", "家庭成员")}

@@ -2,7 +2,7 @@
 
 import pytest
 
-from mulin.project.spreadsheet.fields import unused
+from mulin.project.spreadsheet.fields import list_unmapped_headings
 from tests.project.imports.answering import ask
 
 CALLS = "时间,内容\n2025-11-03,灯坏了, 三天了,,请快修\n2025-11-04,停水了\n"
@@ -46,8 +46,11 @@ def test_a_file_that_loses_nothing_needs_no_answer(kind, text):
 
 def test_each_answer():
     joined, apart, back = (ask("voices", CALLS, {"commas": answer}) for answer in ("join", "apart", "back"))
-    assert (words(joined), unused(joined.sheet, joined.mapped)) == (["灯坏了, 三天了,,请快修", "停水了"], [])
-    assert (words(apart), unused(apart.sheet, apart.mapped)) == (["灯坏了", "停水了"], ["C 列", "E 列"])
+    assert (words(joined), list_unmapped_headings(joined.sheet, joined.mapped)) == (
+        ["灯坏了, 三天了,,请快修", "停水了"],
+        [],
+    )
+    assert (words(apart), list_unmapped_headings(apart.sheet, apart.mapped)) == (["灯坏了", "停水了"], ["C 列", "E 列"])
     assert {line: list(faults) for line, faults in back.sheet.faults.items()} == {2: ["words"]}
 
 

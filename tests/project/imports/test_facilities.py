@@ -8,12 +8,12 @@ from django.urls import reverse
 
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Facility
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.imports.plan import Plan
-from mulin.project.imports.points import named
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.imports.points import detect_coordinate_system
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
 
@@ -30,9 +30,9 @@ def world() -> World:
     return build()
 
 
-def run(text: str) -> Plan:
-    sheet, kind = read(text.encode()), KINDS["facilities"]
-    return bring_in(kind, sheet, guess(kind.fields, sheet.head), by=SYSTEM, now=NOON)
+def run(text: str) -> ImportPlan:
+    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["facilities"]
+    return import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=NOON)
 
 
 def test_the_same_list_again_makes_no_doubles_and_a_better_one_corrects(world: World) -> None:
@@ -63,7 +63,7 @@ def test_latitude_and_longitude_the_wrong_way_round_are_named(world: World) -> N
 
 def test_a_head_may_say_which_map_the_points_come_from() -> None:
     heads = [("纬度（高德）", "经度（高德）"), ("百度坐标",), ("百度评分", "纬度"), ("高德坐标", "百度坐标")]
-    assert [named(head) for head in heads] == ["gcj02", "bd09", "", ""]
+    assert [detect_coordinate_system(head) for head in heads] == ["gcj02", "bd09", "", ""]
 
 
 def test_a_point_of_noughts_is_none(world: World) -> None:
@@ -71,10 +71,10 @@ def test_a_point_of_noughts_is_none(world: World) -> None:
 
 
 def bring(text: str) -> Facility:
-    sheet, kind = read(text.encode()), KINDS["facilities"]
+    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["facilities"]
     job = kind.make(by=SYSTEM, now=NOON)
-    assert job.check(sheet, guess(kind.fields, sheet.head)).problems == []
-    job.write(Journal())
+    assert job.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
+    job.write(ImportJournal())
     return Facility.objects.get()
 
 
@@ -87,12 +87,12 @@ def test_a_list_needs_no_coordinates_and_keeps_those_that_are_known(world: World
 
 def test_points_of_a_map_app_are_put_right(world: World) -> None:
     sheet, kind = (
-        read("名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n".encode()),
-        KINDS["facilities"],
+        read_spreadsheet("名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n".encode()),
+        IMPORT_TYPES["facilities"],
     )
     job = kind.make(by=SYSTEM, now=NOON, coordinates="gcj02")
-    assert job.check(sheet, guess(kind.fields, sheet.head)).problems == []
-    job.write(Journal())
+    assert job.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
+    job.write(ImportJournal())
     pharmacy = Facility.objects.get()
     assert (pharmacy.lat_e7, pharmacy.lon_e7) == pytest.approx((302741000, 1201551000), abs=50)
 

@@ -90,7 +90,7 @@ def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -
         (1200031000, "桂花路口（2）", "", "", "OpenStreetMap"),
         (1200040000, "公共厕所", "", "yes", "OpenStreetMap"),
     ]
-    undoing.undo(Import.objects.get(), by=SYSTEM, now=timezone.now())
+    undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
     assert list(Facility.objects.filter(ends_on=None).values_list("pk", "lon_e7")) == [(typed.pk, None)]
     assert list_ticks(worker, FACILITIES) == keys
 

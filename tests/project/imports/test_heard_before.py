@@ -13,11 +13,11 @@ from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.core.records.days import ZONE
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.imports.plan import Plan
-from mulin.project.imports.voices import remarks
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import VOICES, guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.imports.voices import list_ticket_warnings
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
 from tests.world import NOON, World, build
 
 HOTLINE = "工单编号,来电人,受理时间,诉求内容\n"
@@ -28,21 +28,21 @@ def world(db: None) -> World:
     return build()
 
 
-def bring(text: str, place: Place, *, size: int = 0) -> Plan:
+def bring(text: str, place: Place, *, size: int = 0) -> ImportPlan:
     """A list as the desk brings it in, in parts of that many rows; gives the sums."""
-    sheet, whole = read(text.encode()), Plan()
-    mapped = guess(VOICES, sheet.head)
+    sheet, whole = read_spreadsheet(text.encode()), ImportPlan()
+    mapped = guess_column_mapping(VOICES, sheet.head)
     for start in range(0, len(sheet.lines), size or len(sheet.lines)):
         part = sheet.slice_rows(start, start + (size or len(sheet.lines)))
-        plan = bring_in(
-            KINDS["voices"], part, mapped, by=SYSTEM, now=NOON, community=place, leave_out=True, whole=sheet
+        plan = import_list(
+            IMPORT_TYPES["voices"], part, mapped, by=SYSTEM, now=NOON, community=place, leave_out=True, whole=sheet
         )
         whole.new, whole.same = whole.new + plan.new, whole.same + plan.same
         whole.problems += plan.problems
     return whole
 
 
-def counts(plan: Plan) -> tuple[int, int, int]:
+def counts(plan: ImportPlan) -> tuple[int, int, int]:
     return plan.new, plan.same, len(plan.problems)
 
 
@@ -138,8 +138,8 @@ def test_words_that_were_forgotten_do_not_come_back(world: World) -> None:
 
 def test_ticket_numbers_that_a_spreadsheet_rounded_are_named_and_not_used(world: World) -> None:
     rows = "2.02511E+17,王女士,2025/11/3 9:05,灯不亮\n2.02511E+17,李先生,2025/11/3 9:07,井盖翘了\n"
-    sheet = read((HOTLINE + rows).encode())
-    [said] = remarks(sheet, guess(VOICES, sheet.head))
+    sheet = read_spreadsheet((HOTLINE + rows).encode())
+    [said] = list_ticket_warnings(sheet, guess_column_mapping(VOICES, sheet.head))
     assert "2 行" in said
     assert counts(bring(HOTLINE + rows, world.gh)) == (2, 0, 0)
     assert counts(bring(HOTLINE + rows, world.gh)) == (0, 2, 0)

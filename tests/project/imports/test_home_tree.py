@@ -13,10 +13,10 @@ from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_place_by_address
 from mulin.project.imports import history, undoing
-from mulin.project.imports.lists import KINDS, ask_questions, bring_in
-from mulin.project.imports.returned import without_reasons
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import PEOPLE, guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
+from mulin.project.imports.returned import strip_reasons_and_examples
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 
 HOMES = {
     "桂花园3幢2单元201室": "BG/GH/GHY/3/2-201/",
@@ -37,15 +37,24 @@ def _community(db):
 
 
 def ask(text, **given):
-    sheet, community = read(text.encode()), Place.objects.get(code="GH")
-    return ask_questions(KINDS["people"], sheet, guess(PEOPLE, sheet.head), by=SYSTEM, community=community, given=given)
+    sheet, community = read_spreadsheet(text.encode()), Place.objects.get(code="GH")
+    return prepare_import_draft(
+        IMPORT_TYPES["people"],
+        sheet,
+        guess_column_mapping(PEOPLE, sheet.head),
+        by=SYSTEM,
+        community=community,
+        given=given,
+    )
 
 
 def bring(text, **given):
     draft, how = ask(text, **given), {"by": SYSTEM, "now": timezone.now()}
-    source = history.begin(kind="people", name="名单", data=text.encode(), **how)
-    plan = bring_in(KINDS["people"], draft.sheet, draft.mapped, community=draft.community, source=source, **how)
-    history.finish(source)
+    source = history.create_import_record(kind="people", name="名单", data=text.encode(), **how)
+    plan = import_list(
+        IMPORT_TYPES["people"], draft.sheet, draft.mapped, community=draft.community, source=source, **how
+    )
+    history.mark_import_done(source)
     return plan, source
 
 
@@ -59,7 +68,7 @@ def test_one_address_column_makes_the_tree_once_and_is_undone():
     assert [find_place_by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
     again = bring(MIXED)[0]
     assert (again.problems, again.same, Place.objects.count()) == ([], 6, 12)
-    undoing.undo(source, by=SYSTEM, now=timezone.now())
+    undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
     assert Place.objects.count() == 2
 
 
@@ -131,15 +140,17 @@ def test_a_row_that_may_be_in_two_estates_goes_back_unless_she_says_which():
 
 
 def test_a_sheet_named_after_an_estate_is_asked_about():
-    sheet = replace(read("姓名,住址\n钱秋生,3-202\n".encode()), name="银河苑")
+    sheet = replace(read_spreadsheet("姓名,住址\n钱秋生,3-202\n".encode()), name="银河苑")
     community, given = Place.objects.get(code="GH"), {"sheet:银河苑": "yes"}
-    draft = ask_questions(KINDS["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, community=community, given=given)
+    draft = prepare_import_draft(
+        IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, community=community, given=given
+    )
     assert draft.tree == [("桂花社区 · 银河苑", [("3幢", "", 1, 1)])]
 
 
 def test_the_address_may_name_the_community():
-    sheet = read("姓名,住址\n赵春兰,百果街道桂花社区桂花园3幢201\n".encode())
-    bring_in(KINDS["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, now=timezone.now())
+    sheet = read_spreadsheet("姓名,住址\n赵春兰,百果街道桂花社区桂花园3幢201\n".encode())
+    import_list(IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, now=timezone.now())
     assert list_homes() == ["BG/GH/GHY/3/201/"]
 
 
@@ -147,7 +158,9 @@ def test_the_parts_of_a_long_list_share_their_buildings():
     draft = ask("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
     for start in range(3):
         part, how = draft.sheet.part(start, start + 1), {"by": SYSTEM, "now": timezone.now()}
-        assert bring_in(KINDS["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **how).new
+        assert import_list(
+            IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **how
+        ).new
     assert list_homes() == ["BG/GH/GHY/3/201/", "BG/GH/GHY/3/202/", "BG/GH/YHW/3/201/"]
 
 
@@ -163,6 +176,9 @@ def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
 
 def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
     rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
-    sheet = without_reasons(read(rows.encode()))
+    sheet = strip_reasons_and_examples(read_spreadsheet(rows.encode()))
     how = {"by": SYSTEM, "now": timezone.now(), "community": Place.objects.get(code="GH")}
-    assert [one.line for one in bring_in(KINDS["people"], sheet, guess(PEOPLE, sheet.head), **how).problems] == [3]
+    assert [
+        one.line
+        for one in import_list(IMPORT_TYPES["people"], sheet, guess_column_mapping(PEOPLE, sheet.head), **how).problems
+    ] == [3]

@@ -22,8 +22,8 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.project import messages
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.lists import KINDS
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import
 from mulin.project.imports.voices import VoicesImport
 from mulin.project.spreadsheet import kinds  # noqa: F401 - loaded once, not by every child
@@ -51,9 +51,9 @@ def every(last: int) -> list[str]:
     return sorted(f"第 {n} 盏灯不亮" for n in range(last))
 
 
-def bring(path: Path) -> messages.Outcome:
+def bring(path: Path) -> messages.MessageImportResult:
     place = Place.objects.get(path="BG/GH/")
-    return messages.run(path, place=place, by=SYSTEM, now=NOON, chosen={}, dry=False)
+    return messages.import_messages_file(path, place=place, by=SYSTEM, now=NOON, chosen={}, dry=False)
 
 
 def child(word: str) -> None:
@@ -62,14 +62,14 @@ def child(word: str) -> None:
 
     real = VoicesImport.write
 
-    def aloud(self: VoicesImport, journal: Journal) -> None:
+    def aloud(self: VoicesImport, journal: ImportJournal) -> None:
         real(self, journal)
         sys.stdout.write("in step\n")
         sys.stdout.flush()
         time.sleep(0.02)
 
     VoicesImport.write = aloud  # type: ignore[method-assign]
-    messages.BATCH, KINDS["voices"] = SOME, replace(KINDS["voices"], batch=SOME)
+    messages.BATCH, IMPORT_TYPES["voices"] = SOME, replace(IMPORT_TYPES["voices"], batch=SOME)
     hours, _, where = word.partition(" ")
     if hours == "command":
         bring(Path(where))

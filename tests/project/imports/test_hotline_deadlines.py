@@ -7,9 +7,9 @@ import pytest
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.records.days import ZONE
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import VOICES, guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
 from tests.project.imports import answering
 from tests.project.imports.test_heard_before import bring, counts
 from tests.world import NOON, World, build
@@ -47,8 +47,10 @@ def test_the_deadline_is_read_and_rules_where_it_is_earlier(
 
 
 def read_notes(world: World, text: str) -> str:
-    sheet = read(text.encode())
-    plan = bring_in(KINDS["voices"], sheet, guess(VOICES, sheet.head), by=SYSTEM, now=NOON, community=world.gh)
+    sheet = read_spreadsheet(text.encode())
+    plan = import_list(
+        IMPORT_TYPES["voices"], sheet, guess_column_mapping(VOICES, sheet.head), by=SYSTEM, now=NOON, community=world.gh
+    )
     return "".join(plan.notes)
 
 

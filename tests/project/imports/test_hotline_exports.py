@@ -6,9 +6,9 @@ import pytest
 
 from mulin.apps.voice.models import Voice
 from mulin.core.records.days import ZONE
-from mulin.project.imports.lists import KINDS
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import VOICES, guess
+from mulin.project.imports.lists import IMPORT_TYPES
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
 from tests.project.imports.test_heard_before import bring, counts
 from tests.world import World, build
 
@@ -90,10 +90,10 @@ def test_only_tickets_that_a_spreadsheet_rounded_are_left_out_and_named(
 ) -> None:
     rows = "".join(f"{ticket},2025/11/3 9:0{n},第 {n} 盏灯不亮\n" for n, ticket in enumerate(tickets))
     text = f"工单编号,受理时间,诉求内容\n{rows}"
-    sheet = read(text.encode())
-    assert ["2 行" in said for said in KINDS["voices"].remarks(sheet, guess(VOICES, sheet.head))] == [True] * (
-        "" in left
-    )
+    sheet = read_spreadsheet(text.encode())
+    assert [
+        "2 行" in said for said in IMPORT_TYPES["voices"].remarks(sheet, guess_column_mapping(VOICES, sheet.head))
+    ] == [True] * ("" in left)
     assert counts(bring(text, world.gh, size=1)) == (2, 0, 0)
     assert set(Voice.objects.values_list("ticket", flat=True)) == left
     assert counts(bring(text, world.gh)) == (0, 2, 0)

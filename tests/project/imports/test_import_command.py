@@ -5,7 +5,7 @@ from uuid import uuid4
 import pytest
 
 from mulin.core.people.models import Person
-from mulin.project.imports.command import add_parser
+from mulin.project.imports.command import add_list_import_parsers
 from tests.core.nouns import build
 
 pytestmark = pytest.mark.django_db
@@ -19,7 +19,7 @@ def town():
 @pytest.fixture
 def import_(tmp_path):
     parser = argparse.ArgumentParser()
-    add_parser(parser.add_subparsers(required=True))
+    add_list_import_parsers(parser.add_subparsers(required=True))
 
     def run(text, *options, kind="people", name="名单.csv"):
         path = tmp_path / name
@@ -71,7 +71,7 @@ def test_what_cannot_be_read(import_, capsys, text, options, words):
 
 def test_no_such_file(capsys, tmp_path):
     parser = argparse.ArgumentParser()
-    add_parser(parser.add_subparsers(required=True))
+    add_list_import_parsers(parser.add_subparsers(required=True))
     args = parser.parse_args(["units", str(tmp_path / "no.csv")])
     assert args.run(args) == 2
     assert "没有这个文件" in capsys.readouterr().out
@@ -91,7 +91,7 @@ def test_good_rows_come_in_and_the_others_go_into_a_file(import_, capsys, tmp_pa
 
 def test_an_import_is_undone_by_its_number(import_, capsys):
     parser = argparse.ArgumentParser()
-    add_parser(parser.add_subparsers(required=True))
+    add_list_import_parsers(parser.add_subparsers(required=True))
     import_("姓名,门牌\n王桂芳,3-201\n", "--community", "GH")
     number = re.search(r"mulin import undo (\S+)", capsys.readouterr().out)[1]
     for words, status, told in (

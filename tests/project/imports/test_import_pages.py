@@ -60,7 +60,7 @@ def test_from_the_file_to_the_people(town, worker):
     page = done.redirect_chain[-1][0]
     assert worker.post(staged, mapped)["Location"] == page  # pressed twice
     assert "撤销这次导入" in body(worker.get(staged))  # the browser's way back
-    assert list(staging.folder().iterdir()) == []
+    assert list(staging.get_uploads_folder().iterdir()) == []
 
 
 def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
@@ -102,7 +102,7 @@ def test_files_that_are_no_lists_are_refused_kindly(town, worker, data, words):
     page = upload(worker, data)
     assert page.status_code == 422
     assert words in body(page)
-    assert not staging.folder().exists() or not list(staging.folder().iterdir())
+    assert not staging.get_uploads_folder().exists() or not list(staging.get_uploads_folder().iterdir())
 
 
 def test_columns_that_make_no_sense(town, worker):
@@ -134,12 +134,12 @@ def test_uploads_go_after_a_day(town, worker):
     staged = upload(worker)["Location"]
     uuid, owner = staged.rstrip("/").rpartition("/")[2], "login:x"
     later = timezone.now() + timedelta(days=1, minutes=1)
-    assert staging.find(uuid, owner=owner, now=timezone.now()) is None
-    assert staging.sweep(now=later) == 1
+    assert staging.find_staged_upload(uuid, owner=owner, now=timezone.now()) is None
+    assert staging.delete_expired_uploads(now=later) == 1
     assert worker.get(staged).status_code == 404
-    assert list(staging.folder().iterdir()) == []
-    (staging.folder() / "x.json").write_text("{")
-    assert staging.sweep(now=timezone.now()) == 1
+    assert list(staging.get_uploads_folder().iterdir()) == []
+    (staging.get_uploads_folder() / "x.json").write_text("{")
+    assert staging.delete_expired_uploads(now=timezone.now()) == 1
 
 
 def test_who_is_let_in(town, worker, client):

@@ -3,20 +3,20 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.lists import KINDS
-from mulin.project.imports.plan import FIRST_CHANGES, Plan, Row
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.lists import IMPORT_TYPES
+from mulin.project.imports.plan import FIRST_CHANGES, ImportPlan, ImportRow
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.nouns import NOW, build
 
 pytestmark = pytest.mark.django_db
 
 
 def bring(kind, text):
-    sheet, journal = read(text.encode()), Journal()
-    job = KINDS[kind].make(by=SYSTEM, now=NOW)
-    assert not job.check(sheet, guess(KINDS[kind].fields, sheet.head)).problems
+    sheet, journal = read_spreadsheet(text.encode()), ImportJournal()
+    job = IMPORT_TYPES[kind].make(by=SYSTEM, now=NOW)
+    assert not job.check(sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)).problems
     job.write(journal)
     return list(journal.list_written_rows())
 
@@ -42,9 +42,9 @@ def test_a_place_and_a_unit_of_a_list_are_taken_down():
 
 
 def test_the_first_twenty_changes_are_kept_and_all_are_counted():
-    plan = Plan()
+    plan = ImportPlan()
     for line in range(2, 32):
-        row = Row({}, line)
+        row = ImportRow({}, line)
         row.note_change("王桂芳", "电话", None, "13800001234")
         row.note_change("王桂芳", "出生年份", 1944, 1944)
         plan.add_changes(row.changes)

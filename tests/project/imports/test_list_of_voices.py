@@ -16,7 +16,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import build_name_key
 from mulin.core.records import checks
 from mulin.project.imports import staging
-from mulin.project.imports.lists import KINDS
+from mulin.project.imports.lists import IMPORT_TYPES
 from tests.browsers import signed_in
 from tests.world import World, build
 
@@ -41,7 +41,7 @@ def bring(browser: Client, text: str) -> tuple[str, str]:
 
 
 def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(KINDS, "voices", replace(KINDS["voices"], batch=5))
+    monkeypatch.setitem(IMPORT_TYPES, "voices", replace(IMPORT_TYPES["voices"], batch=5))
     rows = [f"A{n},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(12)]
     good = rows[:]
     rows[3] = rows[3].replace("2025/3/1 9:10:11", "上个月")
@@ -67,7 +67,7 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     assert Voice.objects.count() == 12
     _staged, job = bring(worker, HEAD + "\n".join(good))
     assert re.findall(r"<b>(\d+)</b>", worker.get(job).content.decode()) == ["0", "0", "12", "0"]
-    assert list(staging.folder().glob("*.json")) != []  # the first upload waits a day for who mends it
+    assert list(staging.get_uploads_folder().glob("*.json")) != []  # the first upload waits a day for who mends it
     assert list(checks.run_integrity_checks()) == []
 
 

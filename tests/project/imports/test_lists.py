@@ -8,11 +8,11 @@ from mulin.core.places import queries
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Refusal
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.lists import KINDS, bring_in
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.plan import Wrong
-from mulin.project.spreadsheet import Cell, Line, Sheet, read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow, read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.nouns import NOW, build, place
 
 pytestmark = pytest.mark.django_db
@@ -24,8 +24,15 @@ def town():
 
 
 def run(kind, text, by=SYSTEM, community=None):
-    sheet = read(text.encode())
-    return bring_in(KINDS[kind], sheet, guess(KINDS[kind].fields, sheet.head), by=by, now=NOW, community=community)
+    sheet = read_spreadsheet(text.encode())
+    return import_list(
+        IMPORT_TYPES[kind],
+        sheet,
+        guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head),
+        by=by,
+        now=NOW,
+        community=community,
+    )
 
 
 def said(plan):
@@ -165,16 +172,18 @@ def test_rows_that_do_not_say_belong_to_the_chosen_community(town):
 
 
 def test_telephones_whose_nought_is_lost_must_be_text():
-    head, cells = ("姓名", "电话"), (Cell("王"), Cell("57188001234", number=True))
-    plan = bring_in(KINDS["people"], Sheet(head, (Line(2, cells),)), {"name": 0, "phone": 1}, by=SYSTEM, now=NOW)
+    head, cells = ("姓名", "电话"), (SheetCell("王"), SheetCell("57188001234", number=True))
+    plan = import_list(
+        IMPORT_TYPES["people"], Sheet(head, (SheetRow(2, cells),)), {"name": 0, "phone": 1}, by=SYSTEM, now=NOW
+    )
     assert said(plan) == [(2, "社区或村"), (2, "电话")]
     assert "文本" in plan.problems[1].what
 
 
 @pytest.mark.parametrize("number", ["13800001234", "88001234"])
 def test_other_telephones_may_be_numbers(town, number):
-    sheet = Sheet(("姓名", "电话"), (Line(2, (Cell("王"), Cell(number, number=True))),))
-    bring_in(KINDS["people"], sheet, {"name": 0, "phone": 1}, by=SYSTEM, now=NOW, community=town.gh)
+    sheet = Sheet(("姓名", "电话"), (SheetRow(2, (SheetCell("王"), SheetCell(number, number=True))),))
+    import_list(IMPORT_TYPES["people"], sheet, {"name": 0, "phone": 1}, by=SYSTEM, now=NOW, community=town.gh)
     assert Person.objects.get().phone == number
 
 
@@ -329,7 +338,7 @@ def test_the_atlas_finds_what_the_database_finds(town, text):
         place(place(town.gh, Kind.COMPOUND, code, name), Kind.BUILDING, "8", "8幢")
     for written in ("4-1-101", "4-2-101", "甲苑8-1"):
         town.at(written)
-    atlas = Atlas()
+    atlas = PlaceIndex()
     try:
         home = atlas.resolve_address(atlas.find_place_by_name("GH"), text, "door")
     except Wrong:

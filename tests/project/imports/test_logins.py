@@ -14,9 +14,9 @@ from mulin.core.access.refusals import WrongPassword
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.records import checks
 from mulin.project.imports import history, undoing
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.project.imports.test_import_pages import client
 from tests.world import build
 
@@ -30,10 +30,15 @@ def world():
 
 
 def bring(rows, by=SYSTEM):
-    data, kind, now = (HEAD + rows).encode(), KINDS["logins"], timezone.now()
-    sheet, source = read(data), history.begin(kind="logins", name="人.csv", data=data, by=by, now=now)
-    plan = bring_in(kind, sheet, guess(kind.fields, sheet.head), by=by, now=now, leave_out=True, source=source)
-    history.finish(source)
+    data, kind, now = (HEAD + rows).encode(), IMPORT_TYPES["logins"], timezone.now()
+    sheet, source = (
+        read_spreadsheet(data),
+        history.create_import_record(kind="logins", name="人.csv", data=data, by=by, now=now),
+    )
+    plan = import_list(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=by, now=now, leave_out=True, source=source
+    )
+    history.mark_import_done(source)
     return plan, source
 
 
@@ -84,8 +89,8 @@ def test_slips_open_the_door_until_the_list_is_undone(world):
     assert "王芳" not in {
         one.username for one in list_logins_without_password(Viewer(grants=(Grant("access.manage", "BG/"),)))
     }
-    undoing.undo(source, by=SYSTEM, now=timezone.now())
-    assert [one.who for one in undoing.stays(source)] == ["王芳"]
+    undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
+    assert [one.who for one in undoing.list_unreverted_rows(source)] == ["王芳"]
     assert not RoleGrant.objects.filter(role="worker", ended_at=None).exists()
     with pytest.raises(WrongPassword):
         enters("李明", slips["李明"])

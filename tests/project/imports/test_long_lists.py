@@ -20,7 +20,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.project.imports import background, past, preview, staging
-from mulin.project.imports.lists import KINDS
+from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import kinds  # noqa: F401 - loaded once, not by every child
 from tests.core.nouns import Street, build, client
@@ -47,9 +47,9 @@ def worker(town: Street) -> Any:
 
 @pytest.fixture(autouse=True)
 def _small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(preview, "QUICK", 50)
-    monkeypatch.setattr(past, "MANY", 50)
-    monkeypatch.setitem(KINDS, "people", replace(KINDS["people"], batch=BATCH))
+    monkeypatch.setattr(preview, "MAX_INLINE_ROWS", 50)
+    monkeypatch.setattr(past, "MAX_INLINE_UNDO_ROWS", 50)
+    monkeypatch.setitem(IMPORT_TYPES, "people", replace(IMPORT_TYPES["people"], batch=BATCH))
 
 
 def upload(browser: Any, text: str) -> str:
@@ -81,7 +81,7 @@ def test_from_the_button_to_the_people(worker: Any) -> None:
     assert Person.objects.count() == ROWS
     assert "看看存了什么" in worker.get(job).content.decode()
     assert Import.objects.get().new == ROWS
-    assert list(staging.folder().iterdir()) == []
+    assert list(staging.get_uploads_folder().iterdir()) == []
     _staged, again = bring(worker, the_list())
     run_next_job(timezone.now)
     assert list_job_counters(Job.objects.get(uuid=UUID(again.split("/")[-2])))[2][1] == ROWS, (
@@ -90,9 +90,9 @@ def test_from_the_button_to_the_people(worker: Any) -> None:
 
 
 def test_a_short_list_is_brought_in_at_once(worker: Any) -> None:
-    staged = upload(worker, the_list(preview.QUICK))
+    staged = upload(worker, the_list(preview.MAX_INLINE_ROWS))
     assert "/desk/import/past/" in worker.post(staged, hidden(worker.get(staged)))["Location"]
-    assert Person.objects.count() == preview.QUICK
+    assert Person.objects.count() == preview.MAX_INLINE_ROWS
     assert not Job.objects.exists()
 
 
@@ -140,14 +140,14 @@ def test_a_row_that_fits_no_more_is_left_out_and_told(
     worker: Any, town: Street, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     staged, _job = bring(worker, the_list())
-    real = background._check
+    real = background._validate_whole_list
 
     def then_somebody_registers(*args: Any) -> None:
         real(*args)
         for year in (1950, 1960):
             add_person(name="住户30", place=town.at("3-130"), birth_year=year, by=SYSTEM, now=timezone.now())
 
-    monkeypatch.setattr(background, "_check", then_somebody_registers)
+    monkeypatch.setattr(background, "_validate_whole_list", then_somebody_registers)
     run_next_job(timezone.now)
     done = Job.objects.get()
     assert done.state == State.DONE
@@ -160,7 +160,7 @@ def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
     staged, _job = bring(worker, the_list())
     login = Login.objects.get(uuid=Job.objects.get().asked_by.removeprefix("login:"))
     if gone == "upload":
-        staging.drop(staged.rstrip("/").rpartition("/")[2])
+        staging.delete_staged_upload(staged.rstrip("/").rpartition("/")[2])
     elif gone == "login":
         Login.objects.filter(pk=login.pk).update(is_active=False)
     else:
@@ -193,7 +193,7 @@ def child(word: str) -> None:
 
     hours, _, files = word.partition(" ")
     settings.MEDIA_ROOT = files
-    KINDS["people"] = replace(KINDS["people"], batch=3)
+    IMPORT_TYPES["people"] = replace(IMPORT_TYPES["people"], batch=3)
 
     def aloud(**what: Any) -> Any:
         done = actions.bulk_register_people(**what)

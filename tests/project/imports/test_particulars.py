@@ -11,10 +11,10 @@ from mulin.core.people import encryption
 from mulin.core.people.actions.marks import confirm_marks
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.project.imports import staging, undoing
-from mulin.project.imports.journal import check
-from mulin.project.imports.lists import KINDS
+from mulin.project.imports.journal import compute_row_checksum
+from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import, Made
-from mulin.project.imports.readings import describe_values
+from mulin.project.imports.readings import build_parsed_preview
 from tests.core.nouns import NOW, build
 from tests.project.imports.answering import ask, bring, undo_last
 
@@ -81,8 +81,10 @@ def test_the_day_somebody_moved_away_is_read_under_the_heading_of_her_own_copy(t
 
 def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     draft = ask("people", ROLL, community=town.gh)
-    plan = KINDS["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
-    shown = {one.label: (one.text, one.value) for one in describe_values("people", draft, plan).rows[2][1]}
+    plan = (
+        IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
+    )
+    shown = {one.label: (one.text, one.value) for one in build_parsed_preview("people", draft, plan).rows[2][1]}
     assert shown["身份证号"] == ("990101********0248", "1946 年生")
     assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
@@ -108,8 +110,11 @@ def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(take):
 def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
     take(ROLL)
     confirm_marks(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
-    source = undoing.undo(Import.objects.get(), by=SYSTEM, now=timezone.now())
-    assert set(undoing.stays(source)) == {("陆阿根", "后来又有人改过"), ("陆阿根", "后来登记或核实过标签")}
+    source = undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
+    assert set(undoing.list_unreverted_rows(source)) == {
+        ("陆阿根", "后来又有人改过"),
+        ("陆阿根", "后来登记或核实过标签"),
+    }
     assert list_people() == [("陆阿根",)]
 
 
@@ -118,7 +123,7 @@ def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(take):
     her = Person.objects.get()
     values = ["沈桂英", "沈桂英", her.household_id, her.place_id, her.place_path, "", 1935, "", "", her.added_at]
     Made.objects.filter(model="people.Person").update(
-        rows=json.dumps({her.pk: [check([*values, None, None, None]), ""]})
+        rows=json.dumps({her.pk: [compute_row_checksum([*values, None, None, None]), ""]})
     )
     undo_last()
     assert list_people() == []
@@ -235,12 +240,12 @@ def test_a_communitys_own_column_is_read_by_its_name_once_it_is_approved(take, t
 
 
 def test_a_waiting_list_is_encrypted_and_gone_with_its_key(settings):
-    staged = staging.keep(ROLL.encode(), kind="people", owner="login:a", name="名单.csv", now=NOW)
+    staged = staging.stage_upload(ROLL.encode(), kind="people", owner="login:a", name="名单.csv", now=NOW)
     assert staged.data == ROLL.encode()
     assert SHEN.encode() not in staged.path.read_bytes()
-    assert staging.find(staged.uuid, owner="login:a", now=NOW) == staged
+    assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) == staged
     settings.SECRET_KEY = "another " * 8
-    assert staging.find(staged.uuid, owner="login:a", now=NOW) is None
+    assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) is None
 
 
 def test_checking_a_list_asks_nothing_for_each_row(
@@ -250,7 +255,7 @@ def test_checking_a_list_asks_nothing_for_each_row(
 
     def look(text):
         draft = ask("people", text, community=town.gh)
-        KINDS["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
+        IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
 
     with django_assert_max_num_queries(50) as one:
         look("\n".join(ROLL.splitlines()[:2]))

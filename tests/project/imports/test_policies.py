@@ -1,6 +1,6 @@
 """Who sees and undoes an import."""
 
-from mulin.project.imports.lists import KINDS
+from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import
 from tests.access.tables import access_table
 
@@ -27,7 +27,7 @@ from tests.access.tables import access_table
 )
 def test_import(town):
     return {
-        **{kind: town.make(Import, kind=kind, by="system") for kind in KINDS},
+        **{kind: town.make(Import, kind=kind, by="system") for kind in IMPORT_TYPES},
         "everywhere, by the worker": town.make(Import, kind="people", place_path="BG/", by=town.ref("worker")),
         "everywhere, by the former worker": town.make(
             Import, kind="people", place_path="BG/", by=town.ref("former_worker")

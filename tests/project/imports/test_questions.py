@@ -12,23 +12,25 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.project.imports import preview
-from mulin.project.imports.command import add_parser
-from mulin.project.imports.lists import KINDS, bring_in
+from mulin.project.imports.command import add_list_import_parsers
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.models import Import
-from mulin.project.imports.questions import Question
-from mulin.project.spreadsheet import read
+from mulin.project.imports.questions import ImportQuestion
+from mulin.project.spreadsheet import read_spreadsheet
 from tests.core.nouns import build, client
 
 pytestmark = pytest.mark.django_db
 CHOICES = (("all", "都要"), ("first", "只要第一位"), ("back", "退回第二位"), ("born", "第二位生于 1950 年"))
-FIELD = Question("which", "", ()).field_name
+FIELD = ImportQuestion("which", "", ()).field_name
 LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
 
 
 def ask_which(draft):
     title, second = draft.sheet.title, draft.sheet.lines[1].number
     clear = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
-    answer = draft.ask(Question("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear))
+    answer = draft.ask(
+        ImportQuestion("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear)
+    )
     if answer == "first":
         draft.leave_out([second])
     elif answer == "back":
@@ -39,7 +41,7 @@ def ask_which(draft):
 
 @pytest.fixture(autouse=True)
 def town(monkeypatch):
-    monkeypatch.setitem(KINDS, "people", replace(KINDS["people"], steps=(ask_which,)))
+    monkeypatch.setitem(IMPORT_TYPES, "people", replace(IMPORT_TYPES["people"], steps=(ask_which,)))
     return build()
 
 
@@ -81,7 +83,14 @@ def test_an_open_question_stops_the_import(town, worker):
     assert 'value="store"' not in page.text
     for answer in ({}, {FIELD: "no choice"}):
         assert worker.post(staged, {"name": "0", "door": "1", "whose": "GH", **answer}).status_code == 422
-    plan = bring_in(KINDS["people"], read(LIST.encode()), {"name": 0}, by=SYSTEM, now=timezone.now(), community=town.gh)
+    plan = import_list(
+        IMPORT_TYPES["people"],
+        read_spreadsheet(LIST.encode()),
+        {"name": 0},
+        by=SYSTEM,
+        now=timezone.now(),
+        community=town.gh,
+    )
     assert [one.key for one in plan.questions] == ["which"]
     assert names() == []
 
@@ -97,7 +106,7 @@ def test_an_open_question_stops_the_import(town, worker):
 )
 def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatch, *, quick, answer, stored, returned):
     page = press(worker, worker.get(upload(worker)), "check", **{FIELD: answer})
-    monkeypatch.setattr(preview, "QUICK", quick)
+    monkeypatch.setattr(preview, "MAX_INLINE_ROWS", quick)
     press(worker, page, "store")
     assert (run_next_job(timezone.now) is not None) == (quick == 0)
     assert list(Person.objects.order_by("pk").values_list("name", "birth_year")) == stored
@@ -146,7 +155,7 @@ def test_column_choices_are_remembered(worker):
 
 def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
     parser, path = argparse.ArgumentParser(), tmp_path / "名单.csv"
-    add_parser(parser.add_subparsers(required=True))
+    add_list_import_parsers(parser.add_subparsers(required=True))
     path.write_text(LIST)
 
     def run(*options):

@@ -12,12 +12,12 @@ from openpyxl.styles import Font
 
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import returned
-from mulin.project.imports.lists import KINDS, ask_questions
-from mulin.project.imports.memory import Memory
-from mulin.project.imports.plan import Problem
-from mulin.project.imports.quantities import quantity_columns
-from mulin.project.imports.readings import describe_values
-from mulin.project.spreadsheet import read
+from mulin.project.imports.lists import IMPORT_TYPES, prepare_import_draft
+from mulin.project.imports.memory import RememberedChoices
+from mulin.project.imports.plan import RowProblem
+from mulin.project.imports.quantities import list_quantity_columns
+from mulin.project.imports.readings import build_parsed_preview
+from mulin.project.spreadsheet import read_spreadsheet
 from tests.apps.collective.village import Village
 from tests.project.spreadsheet.files import xlsx
 from tests.world import build
@@ -100,27 +100,31 @@ def as_csv(rows, encoding="utf-8"):
 
 def read_list(kind, data, place, choose=None, memory=None):
     """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
-    sheet, answers = returned.without_reasons(read(data)), {}
-    columns = (memory or Memory()).with_returned_columns(sheet).choose_columns(KINDS[kind].fields, sheet.head)
+    sheet, answers = returned.strip_reasons_and_examples(read_spreadsheet(data)), {}
+    columns = (
+        (memory or RememberedChoices())
+        .with_returned_columns(sheet)
+        .choose_columns(IMPORT_TYPES[kind].fields, sheet.head)
+    )
     while True:
-        draft = ask_questions(KINDS[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
+        draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
         new = [one.question for key, one in draft.asked.items() if key not in answers] if choose else []
         if not new:
             break
         answers[new[0].key] = choose(new[0])
-    job = KINDS[kind].make(by=SYSTEM, now=timezone.now(), community=place)
+    job = IMPORT_TYPES[kind].make(by=SYSTEM, now=timezone.now(), community=place)
     return sheet, draft, job.check(draft.sheet, draft.mapped)
 
 
 def test_every_kind_has_a_sample():
-    assert LISTS.keys() == KINDS.keys()
+    assert LISTS.keys() == IMPORT_TYPES.keys()
 
 
 def test_every_kind_shows_its_values_where_they_differ(village):
     shown, figures = {}, {}
-    for kind in KINDS:
+    for kind in IMPORT_TYPES:
         *_rest, draft, plan = read_list(kind, as_csv(rows_of(kind)), village.place)
-        readings = describe_values(kind, draft, plan)
+        readings = build_parsed_preview(kind, draft, plan)
         shown[kind] = [f"{cell.text} → {cell.value}" for cell in readings.rows[0][1] if cell.value]
         figures[kind] = [tuple(one) for one in readings.figures]
     assert shown == {kind: expected for kind, (_text, expected) in LISTS.items()}
@@ -158,7 +162,7 @@ def files(draw, kind):
 
 def values_of(kind, draft, plan):
     """By the text of its first cell, what each row was read as and which of its cells are mistakes."""
-    rows = zip(draft.sheet.lines, describe_values(kind, draft, plan).rows, plan.first_rows, strict=True)
+    rows = zip(draft.sheet.lines, build_parsed_preview(kind, draft, plan).rows, plan.first_rows, strict=True)
     return {
         line.cells[0].text + line.cells[1].text * (kind == "places"): (
             {cell.label: cell.value or cell.text for cell in cells if cell.text or cell.value},
@@ -169,7 +173,7 @@ def values_of(kind, draft, plan):
     }
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", IMPORT_TYPES)
 @settings(
     max_examples=12, deadline=None, derandomize=True, phases=[Phase.generate], suppress_health_check=list(HealthCheck)
 )
@@ -179,18 +183,18 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
         return data.draw(st.sampled_from([value for value, _label in question.choices]), label=question.key)
 
     original = data.draw(files(kind))
-    optional = [one.code for one in KINDS[kind].fields if not one.required and one.code != "term"]
-    by_hand = Memory(columns=dict.fromkeys(data.draw(st.sets(st.sampled_from(optional), max_size=1))))
+    optional = [one.code for one in IMPORT_TYPES[kind].fields if not one.required and one.code != "term"]
+    by_hand = RememberedChoices(columns=dict.fromkeys(data.draw(st.sets(st.sampled_from(optional), max_size=1))))
     sheet, draft, plan = read_list(kind, original, village.place, choose, by_hand)
     back = [line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]]
     if not back:
         return
-    file = returned.build(
+    file = returned.build_rejected_rows_file(
         original,
         sheet,
-        [Problem(line, "", "要改，请核对。") for line in back],
-        choices=returned.collect_choices(sheet.head, draft),
-        quantities=[column for _code, column, _measure in quantity_columns(draft)],
+        [RowProblem(line, "", "要改，请核对。") for line in back],
+        choices=returned.collect_choices_to_embed(sheet.head, draft),
+        quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
     *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand)
     before, after = values_of(kind, draft, plan), values_of(kind, again, plan_again)

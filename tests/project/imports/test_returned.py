@@ -3,9 +3,9 @@ import io
 import openpyxl
 import pytest
 
-from mulin.project.imports.plan import Problem
-from mulin.project.imports.returned import build, without_reasons
-from mulin.project.spreadsheet import read
+from mulin.project.imports.plan import RowProblem
+from mulin.project.imports.returned import build_rejected_rows_file, strip_reasons_and_examples
+from mulin.project.spreadsheet import read_spreadsheet
 
 LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"
 
@@ -22,12 +22,12 @@ def workbook(rows):
 @pytest.mark.parametrize("separator", [",", "\t"])
 def test_rows_go_back_in_the_file_they_came_in(encoding, separator):
     data = LIST.replace(",", separator).encode(encoding)
-    problems = [Problem(2, "姓名", "重复了。"), Problem(2, "", "看不懂。"), Problem(3, "姓名", "重复了。")]
-    file = build(data, read(data), problems)
+    problems = [RowProblem(2, "姓名", "重复了。"), RowProblem(2, "", "看不懂。"), RowProblem(3, "姓名", "重复了。")]
+    file = build_rejected_rows_file(data, read_spreadsheet(data), problems)
     assert file.ending == "csv"
     text = file.data.decode("gb18030" if encoding == "gb18030" else "utf-8-sig")
     assert text.splitlines()[0] == separator.join(["编号", "姓名", "备注", "哪里不对"])
-    again = without_reasons(read(file.data))
+    again = strip_reasons_and_examples(read_spreadsheet(file.data))
     assert again.head == ("编号", "姓名", "备注")
     assert [cell.text for cell in again.lines[0].cells][:2] == ["007", "王桂芳"]
     assert "姓名：重复了。；看不懂。" in text
@@ -35,7 +35,7 @@ def test_rows_go_back_in_the_file_they_came_in(encoding, separator):
 
 def test_a_workbook_goes_back_as_a_workbook_with_its_noughts():
     data = workbook([["编号", "姓名", "户数"], ["007", "王桂芳", 3], ["008", "李建国", 4]])
-    file = build(data, read(data), [Problem(2, "姓名", "重复了。")], more=["同一位"])
+    file = build_rejected_rows_file(data, read_spreadsheet(data), [RowProblem(2, "姓名", "重复了。")], more=["同一位"])
     assert file.ending == "xlsx"
     rows = list(openpyxl.load_workbook(io.BytesIO(file.data)).active.iter_rows(values_only=True))
     assert rows == [("编号", "姓名", "户数", "同一位", "哪里不对"), ("007", "王桂芳", "3", None, "姓名：重复了。")]
@@ -43,17 +43,21 @@ def test_a_workbook_goes_back_as_a_workbook_with_its_noughts():
 
 def test_a_formula_goes_back_as_words():
     data = workbook([["姓名", "备注"], ["王桂芳", "x"]])
-    sheet = read("姓名,备注\n王桂芳,=1+1\n".encode())
-    book = openpyxl.load_workbook(io.BytesIO(build(data, sheet, [Problem(2, "", "看不懂。")]).data))
+    sheet = read_spreadsheet("姓名,备注\n王桂芳,=1+1\n".encode())
+    book = openpyxl.load_workbook(
+        io.BytesIO(build_rejected_rows_file(data, sheet, [RowProblem(2, "", "看不懂。")]).data)
+    )
     assert book.active["B2"].data_type == "s"
 
 
 def test_examples_of_an_office_are_not_read():
-    sheet = without_reasons(read("序号,姓名\n例,张三\n示例,李四\n,王五（样例）\n1,李建国\n".encode()))
+    sheet = strip_reasons_and_examples(
+        read_spreadsheet("序号,姓名\n例,张三\n示例,李四\n,王五（样例）\n1,李建国\n".encode())
+    )
     assert [line.cells[1].text for line in sheet.lines] == ["李建国"]
 
 
 def test_examples_of_the_empty_list_are_not_read():
-    sheet = without_reasons(read("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode()))
+    sheet = strip_reasons_and_examples(read_spreadsheet("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode()))
     assert [line.cells[0].text for line in sheet.lines] == ["李建国"]
     assert sheet.told == ("第 2 行是例子，没有读。",)

@@ -6,9 +6,9 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.nouns import NOW, build
 
 pytestmark = pytest.mark.django_db
@@ -19,8 +19,10 @@ def bring():
     community = build().gh
 
     def run(code, head, *rows):
-        sheet, kind = read("\n".join((head, *rows)).encode()), KINDS[code]
-        plan = bring_in(kind, sheet, guess(kind.fields, sheet.head), by=SYSTEM, now=NOW, community=community)
+        sheet, kind = read_spreadsheet("\n".join((head, *rows)).encode()), IMPORT_TYPES[code]
+        plan = import_list(
+            kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=NOW, community=community
+        )
         return (plan.new, plan.changed, plan.same, *(one.what for one in plan.problems))
 
     return run

@@ -19,10 +19,10 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.imports.plan import Plan
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.nouns import NOW, TODAY, Street, build, client, group, place
 
 pytestmark = pytest.mark.django_db
@@ -46,9 +46,9 @@ PAGES = {
 }
 
 
-def bring(kind: str, data: bytes) -> Plan:
-    sheet, what = read(data), KINDS[kind]
-    return bring_in(what, sheet, guess(what.fields, sheet.head), by=SYSTEM, now=NOW)
+def bring(kind: str, data: bytes) -> ImportPlan:
+    sheet, what = read_spreadsheet(data), IMPORT_TYPES[kind]
+    return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=SYSTEM, now=NOW)
 
 
 def saved(browser: Client, address: str, form: str = "xlsx") -> bytes:
@@ -94,7 +94,7 @@ def test_a_saved_list_comes_in_as_nothing_new(town: Street, kind: str, form: str
     data = saved(client("secretary", town.gh), PAGES[kind], form)
     plan = bring(kind, data)
     assert plan.problems == []
-    assert (plan.new, plan.changed, plan.same) == (0, 0, len(read(data).lines))
+    assert (plan.new, plan.changed, plan.same) == (0, 0, len(read_spreadsheet(data).lines))
     assert plan.same
 
 
@@ -122,9 +122,9 @@ def test_telephones_stay_masked_and_an_import_keeps_the_real_ones(town: Street) 
 
 
 def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
-    sheet = read("姓名,社区,电话\n赵小兰,GH,139****0001\n钱进,GH,13900000002\n".encode())
-    people = KINDS["people"]
-    mapped = guess(people.fields, sheet.head)
+    sheet = read_spreadsheet("姓名,社区,电话\n赵小兰,GH,139****0001\n钱进,GH,13900000002\n".encode())
+    people = IMPORT_TYPES["people"]
+    mapped = guess_column_mapping(people.fields, sheet.head)
     with translation.override("en"):
         (told,) = people.remarks(sheet, mapped)
     assert "line 2" in told

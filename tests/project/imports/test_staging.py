@@ -11,7 +11,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.project.imports import staging
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.core.nouns import build
 
 OWNER = "login:1"
@@ -24,41 +24,41 @@ def now(settings: object, tmp_path: Path) -> datetime:
 
 
 def names() -> set[str]:
-    return {path.suffix for path in staging.folder().iterdir()}
+    return {path.suffix for path in staging.get_uploads_folder().iterdir()}
 
 
-def keep(now: datetime) -> staging.Staged:
-    return staging.keep("姓名\n甲".encode(), kind="people", owner=OWNER, name="名单.csv", now=now)
+def keep(now: datetime) -> staging.StagedUpload:
+    return staging.stage_upload("姓名\n甲".encode(), kind="people", owner=OWNER, name="名单.csv", now=now)
 
 
 @pytest.mark.django_db
 def test_what_nobody_confirmed_goes_by_itself_after_a_day(now: datetime) -> None:
     build()
     staged = keep(now)
-    staging.set_problems(staged.uuid, [])
-    tick(now + timedelta(hours=23))
+    staging.save_upload_problems(staged.uuid, [])
+    run_minute_tick(now + timedelta(hours=23))
     assert names() == {".data", ".json"}
-    tick(now + staging.KEPT)
+    run_minute_tick(now + staging.UPLOAD_LIFETIME)
     assert names() == set()
 
 
 def test_what_a_killed_upload_left_goes_too(now: datetime) -> None:
     """Killed between its two files; or the list was dropped while its mistakes were being written."""
     staged = keep(now)
-    (staging.folder() / f"{staged.uuid}.json").unlink()
-    (staging.folder() / f"{staged.uuid}.problems").write_bytes(b"[]")
-    for path in staging.folder().iterdir():
+    (staging.get_uploads_folder() / f"{staged.uuid}.json").unlink()
+    (staging.get_uploads_folder() / f"{staged.uuid}.problems").write_bytes(b"[]")
+    for path in staging.get_uploads_folder().iterdir():
         os.utime(path, (now.timestamp(), now.timestamp()))  # files have the real time, not that of the tests
-    assert staging.sweep(now=now + timedelta(hours=1)) == 0, "perhaps it is only just being written"
-    assert staging.sweep(now=now + staging.KEPT + timedelta(minutes=1)) == 2
+    assert staging.delete_expired_uploads(now=now + timedelta(hours=1)) == 0, "perhaps it is only just being written"
+    assert staging.delete_expired_uploads(now=now + staging.UPLOAD_LIFETIME + timedelta(minutes=1)) == 2
     assert names() == set()
-    assert staging.sweep(now=now) == 0
+    assert staging.delete_expired_uploads(now=now) == 0
 
 
 def test_an_upload_being_written_is_not_swept_by_another(now: datetime) -> None:
     staged = keep(now)
     os.utime(staged.path, (0, 0))
-    assert staging.sweep(now=now) == 0, "an old file of a young upload is its own"
-    assert staging.find(UUID(staged.uuid), owner=OWNER, now=now) == staged
+    assert staging.delete_expired_uploads(now=now) == 0, "an old file of a young upload is its own"
+    assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) == staged
     staged.path.unlink()
-    assert staging.find(UUID(staged.uuid), owner=OWNER, now=now) is None
+    assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) is None

@@ -2,8 +2,8 @@
 
 import pytest
 
-from mulin.project.imports.lists import KINDS
-from mulin.project.imports.state_words import BY_KIND
+from mulin.project.imports.lists import IMPORT_TYPES
+from mulin.project.imports.state_words import VOCABULARY_BY_TYPE
 from tests.project.imports.answering import ask
 
 FIRST = {"books": "书名", "voices": "内容", "contracts": "承租方"}
@@ -19,7 +19,7 @@ def ask_column(kind, head, *cells, answers=None):
 
 
 def test_every_kind_has_its_words():
-    assert BY_KIND.keys() == KINDS.keys()
+    assert VOCABULARY_BY_TYPE.keys() == IMPORT_TYPES.keys()
 
 
 @pytest.mark.parametrize(

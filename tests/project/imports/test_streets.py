@@ -14,7 +14,7 @@ from mulin.core.places import walking
 from mulin.core.places.models import Facility, Kind, Place, Survey
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
-from mulin.project.imports.streets import run
+from mulin.project.imports.streets import run_import_streets_command
 from tests.world import build
 
 pytestmark = pytest.mark.django_db
@@ -40,7 +40,9 @@ def file(tmp_path: Path) -> Path:
 
 
 def bring(file: Path, **more: object) -> int:
-    return run(argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **more}))
+    return run_import_streets_command(
+        argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **more})
+    )
 
 
 def test_a_fresh_installation_walks_at_once(file: Path) -> None:

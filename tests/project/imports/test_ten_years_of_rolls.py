@@ -18,11 +18,11 @@ from mulin.core.people.actions import merge_people, record_departure
 from mulin.core.people.matching import MatchDoubt, MatchResult, PersonInRow
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.project.imports.journal import Journal
+from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.people import PeopleImport
-from mulin.project.imports.residents import Residents
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import PEOPLE, guess
+from mulin.project.imports.residents import ResidentIndex
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 from tests.core.nouns import NOW, Street, build
 
 pytestmark = pytest.mark.django_db
@@ -155,18 +155,18 @@ class Town:
     ) -> list[Asked]:
         """Import a list as the desk does, and look whom it took everybody for; gives who was asked about."""
         text = "\n".join([",".join(columns), *(",".join(row[name] for name in columns) for row in rows), ""])
-        sheet = read(text.encode())
+        sheet = read_spreadsheet(text.encode())
         job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
-        answers, meant = list[MatchResult](), Residents.match_row
+        answers, meant = list[MatchResult](), ResidentIndex.match_row
 
-        def heard(residents: Residents, said: PersonInRow, *, gone: bool) -> MatchResult:
+        def heard(residents: ResidentIndex, said: PersonInRow, *, gone: bool) -> MatchResult:
             answers.append(meant(residents, said, gone=gone))
             return answers[-1]
 
         last = max(Person.records.values_list("pk", flat=True), default=0)
-        with patch.object(Residents, "meant", heard):
-            plan = job.check(sheet, guess(PEOPLE, sheet.head))
-        job.write(Journal())
+        with patch.object(ResidentIndex, "meant", heard):
+            plan = job.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
+        job.write(ImportJournal())
         new = list(Person.objects.filter(pk__gt=last).order_by("pk"))
         self.steps += len(rows)
         for problem in plan.problems:

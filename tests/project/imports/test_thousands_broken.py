@@ -16,8 +16,8 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.project import messages
 from mulin.project.imports.people import PeopleImport
-from mulin.project.spreadsheet import ALL_ROWS, read
-from mulin.project.spreadsheet.fields import PEOPLE, guess
+from mulin.project.spreadsheet import ALL_ROWS, read_spreadsheet
+from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 from tests.world import NOON, World, build
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
@@ -70,7 +70,7 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
     rows, how = broken(1)
     path = file_of(tmp_path / "m.csv", rows, "gb18030")
     given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
-    outcome = messages.run(path, **given)
+    outcome = messages.import_messages_file(path, **given)
     bad = {index + 2 for index, kind in how.items() if kind not in {"good", "rare signs", "twice"}}
     named = Counter(line for line, _why, _cells in outcome.rejected)
     assert set(named) == bad
@@ -78,10 +78,10 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
     assert all(re.search("[一-龥]{3}", why) for _line, why, _cells in outcome.rejected)
     assert outcome.read == ROWS == outcome.new + outcome.known + len(outcome.rejected)
     assert outcome.new == Voice.objects.count() == ROWS - len(bad)
-    again = messages.run(path, **given)
+    again = messages.import_messages_file(path, **given)
     assert (again.new, Voice.objects.count()) == (0, outcome.new)
     back = tmp_path / "back.csv"
-    messages.write_rejects(back, outcome)
+    messages.write_rejects_file(back, outcome)
     assert len(list(csv.reader(back.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
     assert list(checks.run_integrity_checks()) == []
 
@@ -108,8 +108,8 @@ def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
             row[at] = value
             bad.add(index + 2)
         lines.append(",".join(row))
-    sheet = read("\n".join(lines).encode(), most_rows=ALL_ROWS)
-    plan = PeopleImport(by=SYSTEM, now=NOON, community=None).check(sheet, guess(PEOPLE, sheet.head))
+    sheet = read_spreadsheet("\n".join(lines).encode(), most_rows=ALL_ROWS)
+    plan = PeopleImport(by=SYSTEM, now=NOON, community=None).check(sheet, guess_column_mapping(PEOPLE, sheet.head))
     named = {problem.line for problem in plan.problems}
     assert named == bad
     assert all(re.search("[一-龥]{3}", problem.what) for problem in plan.problems)

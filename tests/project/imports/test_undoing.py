@@ -9,10 +9,10 @@ from mulin.core.people.models import Household, Person, Purpose
 from mulin.core.places.models import Facility, Place
 from mulin.core.refusals import Refusal
 from mulin.project.imports import history, undoing
-from mulin.project.imports.lists import KINDS, bring_in
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.models import Changed, Import, Made
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.nouns import NOW, build
 
 pytestmark = pytest.mark.django_db
@@ -26,19 +26,22 @@ def town():
 
 def bring(kind, text, by=SYSTEM):
     data = text.encode()
-    source, sheet = history.begin(kind=kind, name="名单.csv", data=data, by=by, now=NOW), read(data)
-    mapped = guess(KINDS[kind].fields, sheet.head)
-    plan = bring_in(KINDS[kind], sheet, mapped, by=by, now=NOW, leave_out=True, source=source)
-    history.finish(source)
+    source, sheet = (
+        history.create_import_record(kind=kind, name="名单.csv", data=data, by=by, now=NOW),
+        read_spreadsheet(data),
+    )
+    mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
+    plan = import_list(IMPORT_TYPES[kind], sheet, mapped, by=by, now=NOW, leave_out=True, source=source)
+    history.mark_import_done(source)
     return source, plan
 
 
 def undo(source, by=SYSTEM):
-    return undoing.undo(source, by=by, now=LATER).state
+    return undoing.undo_whole_import(source, by=by, now=LATER).state
 
 
 def whys(source):
-    return [(one.who, one.why) for one in undoing.stays(source)]
+    return [(one.who, one.why) for one in undoing.list_unreverted_rows(source)]
 
 
 def test_a_wrong_list_of_residents_is_gone_with_its_doors(town):
@@ -114,8 +117,8 @@ def test_an_import_is_undone_once_and_not_while_it_is_written(town):
     with pytest.raises(Refusal, match="还在存"):
         undo(source)
     Import.objects.update(state=Import.State.DONE)
-    assert undoing.begin(source, by=SYSTEM, now=LATER)
-    assert not undoing.begin(source, by=SYSTEM, now=LATER)  # two presses
+    assert undoing.begin_import_undo(source, by=SYSTEM, now=LATER)
+    assert not undoing.begin_import_undo(source, by=SYSTEM, now=LATER)  # two presses
 
 
 def test_old_values_go_with_whom_they_are_about(town):

@@ -9,7 +9,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.records.days import ZONE
-from mulin.project.imports.atlas import Atlas
+from mulin.project.imports.atlas import PlaceIndex
 from tests import world
 from tests.core.nouns import NOW, build
 from tests.project.imports.test_heard_before import bring
@@ -49,7 +49,7 @@ def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
 
 
 def test_a_committee_stands_for_its_place() -> None:
-    town, atlas = build(), Atlas(doors=False)
+    town, atlas = build(), PlaceIndex(doors=False)
     for name in ("银杏村委会", "银杏村民委员会", "银杏村村委会", "银杏村委"):
         assert atlas.get_community(name, "community") == town.yx
     for name in ("桂花新村社区居委会", "桂花新村居民委员会", "桂花新村社区党群服务中心"):

@@ -75,7 +75,7 @@ def test_no_page_counts_them(world: World) -> None:
     bring(worker, HEAD + ROWS)
     alive = pages()
     assert [one for one in LISTS if alive[one] == before[one]] == []
-    undoing.undo(Import.objects.get(), by=SYSTEM, now=timezone.now())
+    undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
     assert pages() == before
 
 
@@ -83,9 +83,9 @@ def test_what_the_command_brought_in_can_be_undone(world: World, tmp_path: Path)
     path = tmp_path / "热线.csv"
     path.write_text(HEAD + ROWS, encoding="utf-8")
     given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}}
-    assert messages.run(path, dry=True, **given).source is None
-    source = messages.run(path, dry=False, **given).source
+    assert messages.import_messages_file(path, dry=True, **given).source is None
+    source = messages.import_messages_file(path, dry=False, **given).source
     assert source is not None
     assert (str(source), source.new, source.state) == ("热线.csv", 3, Import.State.DONE)
-    assert undoing.undo(source, by=SYSTEM, now=later(hours=1)).state == Import.State.UNDONE
+    assert undoing.undo_whole_import(source, by=SYSTEM, now=later(hours=1)).state == Import.State.UNDONE
     assert set(Voice.objects.values_list("state", flat=True)) == {"mistake"}

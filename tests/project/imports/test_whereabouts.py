@@ -7,7 +7,7 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.project.imports.plan import Wrong
-from mulin.project.imports.whereabouts import Whereabouts
+from mulin.project.imports.whereabouts import LocationResolver
 from tests.world import World, build
 
 
@@ -37,12 +37,12 @@ def world(db: None) -> World:
 def test_a_place_is_found_and_what_was_written_stays(
     world: World, *, named: str, spot: str, home: str, path: str, where: str
 ) -> None:
-    place, kept = Whereabouts(by=SYSTEM, community=world.street).resolve_location(named, spot, home)
+    place, kept = LocationResolver(by=SYSTEM, community=world.street).resolve_location(named, spot, home)
     assert (place.path, kept) == (path, where)
 
 
 def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(world: World) -> None:
-    found = Whereabouts(by=world.worker, community=world.gh)
+    found = LocationResolver(by=world.worker, community=world.gh)
     assert found.resolve_location("", "银杏树下", "")[0] == world.gh
     with pytest.raises(Wrong, match="银杏里社区不归您登记"):
         found.resolve_location("", "银杏里社区门口", "")
@@ -53,16 +53,18 @@ def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(
 )
 def test_a_row_of_no_community_is_sent_back(world: World, named: str, spot: str, why: str) -> None:
     with pytest.raises(Wrong, match=why):
-        Whereabouts(by=SYSTEM, community=None).resolve_location(named, spot, "")
+        LocationResolver(by=SYSTEM, community=None).resolve_location(named, spot, "")
 
 
 def test_the_longer_name_is_meant(world: World) -> None:
     Place.objects.create(
         kind="community", code="XC", path="BG/XC/", name="新村社区", name_key="新村社区", parent=world.street
     )
-    assert Whereabouts(by=SYSTEM, community=world.street).resolve_location("", "桂花新村社区门口", "")[0] == world.gh
+    assert (
+        LocationResolver(by=SYSTEM, community=world.street).resolve_location("", "桂花新村社区门口", "")[0] == world.gh
+    )
 
 
 def test_the_street_takes_rows_that_name_no_community(world: World) -> None:
-    place, where = Whereabouts(by=SYSTEM, community=world.street).resolve_location("", "3-201", "")
+    place, where = LocationResolver(by=SYSTEM, community=world.street).resolve_location("", "3-201", "")
     assert (place, where) == (world.street, "3-201")

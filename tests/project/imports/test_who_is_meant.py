@@ -10,10 +10,10 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions import add_person, merge_people, record_departure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.imports.plan import Plan
-from mulin.project.spreadsheet import Sheet, read
-from mulin.project.spreadsheet.fields import guess, unused
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.spreadsheet import Sheet, read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping, list_unmapped_headings
 from tests.core.nouns import NOW, Street, build, place
 
 pytestmark = pytest.mark.django_db
@@ -26,12 +26,12 @@ def town() -> Street:
     return build()
 
 
-def run(text: str, community: Place | None = None, by: Viewer = SYSTEM) -> Plan:
-    sheet, kind = read(text.encode()), KINDS["people"]
-    return bring_in(kind, sheet, guess(kind.fields, sheet.head), by=by, now=NOW, community=community)
+def run(text: str, community: Place | None = None, by: Viewer = SYSTEM) -> ImportPlan:
+    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["people"]
+    return import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=by, now=NOW, community=community)
 
 
-def counts(plan: Plan) -> tuple[int, int, int]:
+def counts(plan: ImportPlan) -> tuple[int, int, int]:
     assert plan.problems == []
     return plan.new, plan.changed, plan.same
 
@@ -171,8 +171,8 @@ def test_one_name_is_one_person(town: Street, name: str) -> None:
 
 def test_usual_heads_are_known() -> None:
     head = ("居民姓名", "所在社区", "家庭住址", "手机号码", "出生年月", "备注")
-    sheet = read(f"{','.join(head)}\n,,,,,\n".encode())
-    assert unused(sheet, guess(KINDS["people"].fields, head)) == ["备注"]
+    sheet = read_spreadsheet(f"{','.join(head)}\n,,,,,\n".encode())
+    assert list_unmapped_headings(sheet, guess_column_mapping(IMPORT_TYPES["people"].fields, head)) == ["备注"]
 
 
 def test_who_was_written_down_by_hand_keeps_what_the_list_does_not_say(town: Street) -> None:
@@ -220,11 +220,11 @@ def test_a_second_home_is_no_way_to_a_record_of_another_community(town: Street) 
 
 def test_a_list_that_is_written_in_parts_is_read_as_a_whole(town: Street) -> None:
     text = "姓名,出生年份,电话\n王秀兰,1944,13800001234\n王秀兰,1944,13900005678\n"
-    sheet, kind = read(text.encode()), KINDS["people"]
-    mapped = guess(kind.fields, sheet.head)
+    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["people"]
+    mapped = guess_column_mapping(kind.fields, sheet.head)
     for at in (0, 1):
         part = Sheet(sheet.head, sheet.lines[at : at + 1])
-        assert counts(bring_in(kind, part, mapped, by=SYSTEM, now=NOW, community=town.gh, whole=sheet)) == (1, 0, 0)
+        assert counts(import_list(kind, part, mapped, by=SYSTEM, now=NOW, community=town.gh, whole=sheet)) == (1, 0, 0)
 
 
 def test_two_entrances_do_not_share_a_door_registered_without_one(town: Street) -> None:
@@ -273,8 +273,8 @@ def test_what_cannot_be_meant_as_it_stands_is_sent_back(town: Street) -> None:
 
 
 def told(text: str) -> list[str]:
-    sheet, kind = read(text.encode()), KINDS["people"]
-    return kind.remarks(sheet, guess(kind.fields, sheet.head))
+    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["people"]
+    return kind.remarks(sheet, guess_column_mapping(kind.fields, sheet.head))
 
 
 def test_doors_that_may_have_lost_a_nought_are_pointed_out() -> None:

@@ -3,7 +3,7 @@
 import pytest
 
 from mulin.core.people.models import Person
-from mulin.project.spreadsheet.fields import PEOPLE, doubted
+from mulin.project.spreadsheet.fields import PEOPLE, find_ambiguous_fields
 from tests.core.nouns import build
 from tests.project.imports.answering import ask, bring
 
@@ -92,7 +92,7 @@ def test_the_columns_of_a_resident(text, read, asked):
 
 @pytest.mark.parametrize("heads", ["户主姓名,儿童姓名", "业主姓名,租客姓名", "户主,成员1,成员2"])
 def test_nobody_is_guessed_where_a_row_may_be_about_either(heads):
-    assert doubted(PEOPLE, tuple(heads.split(","))) == {"name": tuple(heads.split(","))}
+    assert find_ambiguous_fields(PEOPLE, tuple(heads.split(","))) == {"name": tuple(heads.split(","))}
 
 
 def test_the_other_columns_follow_the_chosen_person():

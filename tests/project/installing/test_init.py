@@ -23,7 +23,7 @@ from mulin.core.access.actions.first_steward import create_first_admin_link
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.records.models import Once
 from mulin.project import settings_file, steward
-from mulin.project.installing.address import read_address
+from mulin.project.installing.address import parse_site_address
 from mulin.project.installing.service_files import render_caddyfile
 from mulin.project.ready import NotReady
 from tests.core.access.signing import code
@@ -42,29 +42,29 @@ HERS = {"name": "周敏", "username": "zhoumin", "password": "桂花开了满院
     ],
 )
 def test_an_address_is_read_as_typed(typed: str, origin: str, bind: str) -> None:
-    assert (read_address(typed).origin, read_address(typed).bind) == (origin, bind)
+    assert (parse_site_address(typed).origin, parse_site_address(typed).bind) == (origin, bind)
 
 
 @pytest.mark.parametrize("typed", ["", "*", "192.168.1", "a.cn:99999", "ftp://a.cn", "a.cn b.cn"])
 def test_what_is_no_address_is_refused(typed: str) -> None:
     with pytest.raises(NotReady):
-        read_address(typed)
+        parse_site_address(typed)
 
 
 def test_caddy_certifies_a_private_address_itself() -> None:
-    assert "https://mulin.lan {\n\ttls internal\n" in render_caddyfile(read_address("https://mulin.lan"))
+    assert "https://mulin.lan {\n\ttls internal\n" in render_caddyfile(parse_site_address("https://mulin.lan"))
 
 
 def test_settings_keep_other_lines_and_odd_values(tmp_path: Path) -> None:
-    settings_file.write(tmp_path / "a.env", {"PORT": "8001", "A": "1"})
-    settings_file.write(tmp_path / "a.env", {"A": 'x "y" $z\\'})
-    assert settings_file.read(tmp_path / "a.env") == {"PORT": "8001", "A": 'x "y" $z\\'}
+    settings_file.update_settings_file(tmp_path / "a.env", {"PORT": "8001", "A": "1"})
+    settings_file.update_settings_file(tmp_path / "a.env", {"A": 'x "y" $z\\'})
+    assert settings_file.read_settings_file(tmp_path / "a.env") == {"PORT": "8001", "A": 'x "y" $z\\'}
 
 
 @pytest.mark.django_db
 def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: Client) -> None:
     now = timezone.now()
-    steward.ensure_street("百果街道", "BG", now)
+    steward.get_or_create_street("百果街道", "BG", now)
     for dead in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
         client.get("/in/first/", {"t": dead})
         assert client.post("/in/first/", HERS).status_code == 422

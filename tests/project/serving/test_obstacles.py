@@ -17,7 +17,7 @@ from mulin.core.records.models import Once
 from mulin.project import faults
 from mulin.project.cli import main
 from mulin.project.demo import build
-from mulin.project.demo.telling import form_key
+from mulin.project.demo.telling import build_story_form_token
 from mulin.project.ready import NotReady
 from mulin.project.serving import command, obstacles, starting
 
@@ -28,49 +28,49 @@ def _production(settings: object, db: None) -> None:
 
 
 def test_nothing_stands_in_the_way_of_a_sound_installation() -> None:
-    assert obstacles.obstacle() == ""
+    assert obstacles.find_startup_obstacle() == ""
 
 
 def test_only_production(settings: object) -> None:
     settings.PRODUCTION = False  # type: ignore[attr-defined]
-    assert obstacles.obstacle() == obstacles.NOT_PRODUCTION
+    assert obstacles.find_startup_obstacle() == obstacles.NOT_PRODUCTION
 
 
 def test_no_server_that_nobody_could_reach(settings: object) -> None:
     settings.ALLOWED_HOSTS = []  # type: ignore[attr-defined]
-    assert obstacles.obstacle() == obstacles.NO_HOSTS
+    assert obstacles.find_startup_obstacle() == obstacles.NO_HOSTS
 
 
 def test_no_demo() -> None:
-    built = build.Built(timezone.localdate(), 1, 3000, 5)
-    Once.objects.create(key=build.MARK, result=built.text, at=timezone.now())
-    assert obstacles.obstacle() == obstacles.DEMO
+    built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    Once.objects.create(key=build.BUILT_KEY, result=built.text, at=timezone.now())
+    assert obstacles.find_startup_obstacle() == obstacles.DEMO
 
 
 def test_a_demo_is_known_however_old_it_grows() -> None:
     long_ago = timezone.now() - timedelta(days=400)
-    built = build.Built(timezone.localdate(), 1, 3000, 5)
-    for key in (build.MARK, form_key("a-story"), "form-of-a-year-ago"):
+    built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    for key in (build.BUILT_KEY, build_story_form_token("a-story"), "form-of-a-year-ago"):
         Once.objects.create(key=key, result=built.text, at=long_ago)
     kept = retention.find_retention_category("records.once")
     assert kept is not None
     assert retention.delete_expired_batch(kept, now=timezone.now()) == 1
-    assert set(Once.objects.values_list("key", flat=True)) == {build.MARK, form_key("a-story")}
-    assert obstacles.obstacle() == obstacles.DEMO
+    assert set(Once.objects.values_list("key", flat=True)) == {build.BUILT_KEY, build_story_form_token("a-story")}
+    assert obstacles.find_startup_obstacle() == obstacles.DEMO
 
 
 def test_no_database_that_is_behind() -> None:
     MigrationRecorder.Migration.objects.filter(app="voice").order_by("-pk").first().delete()
-    assert "mulin migrate" in obstacles.obstacle()
-    assert "1 migrations" in obstacles.obstacle()
+    assert "mulin migrate" in obstacles.find_startup_obstacle()
+    assert "1 migrations" in obstacles.find_startup_obstacle()
 
 
 def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     def silent() -> None:
         raise OperationalError
 
-    monkeypatch.setattr(build, "standing", silent)
-    assert obstacles.obstacle() == faults.UNREACHABLE
+    monkeypatch.setattr(build, "find_installed_demo", silent)
+    assert obstacles.find_startup_obstacle() == faults.UNREACHABLE
 
 
 def test_a_port_that_is_taken_is_seen() -> None:
@@ -78,22 +78,22 @@ def test_a_port_that_is_taken_is_seen() -> None:
         other.bind(("127.0.0.1", 0))
         other.listen()
         bind = f"127.0.0.1:{other.getsockname()[1]}"
-        assert command._taken(bind)
-    assert not command._taken(bind)
-    assert not command._taken("unix:/run/mulin.sock")
+        assert command._is_port_in_use(bind)
+    assert not command._is_port_in_use(bind)
+    assert not command._is_port_in_use("unix:/run/mulin.sock")
 
 
 @pytest.mark.parametrize("words", ["migrate", "verify", "backup", "reindex", "steward 周敏", "import undo", "check"])
 def test_a_database_of_a_newer_version_is_refused(words: str, capsys: pytest.CaptureFixture[str]) -> None:
     MigrationRecorder.Migration.objects.create(app="voice", name="9999_later")
-    assert "voice.9999_later" in obstacles.obstacle()
+    assert "voice.9999_later" in obstacles.find_startup_obstacle()
     assert main(words.split()) == 2
     assert "A newer version" in "".join(capsys.readouterr())
 
 
 def test_an_outside_app_that_was_taken_out_is_no_newer_version() -> None:
     MigrationRecorder.Migration.objects.create(app="gardens", name="0001_initial")
-    assert obstacles.obstacle() == ""
+    assert obstacles.find_startup_obstacle() == ""
 
 
 @pytest.fixture
@@ -105,17 +105,19 @@ def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
 
 def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatch, capsys) -> None:
     late = [OperationalError("Connection refused"), OperationalError("the database system is starting up")]
-    monkeypatch.setattr(build, "standing", Mock(side_effect=[*late, None, None]))
+    monkeypatch.setattr(build, "find_installed_demo", Mock(side_effect=[*late, None, None]))
     collect = Mock(side_effect=[OSError(errno.ENOSPC, "full"), None])
     monkeypatch.setattr("django.core.management.call_command", collect)
-    starting.wait(static=True)
+    starting.wait_until_ready(static=True)
     said = capsys.readouterr().err
-    assert (pauses.call_count, said.count(faults.UNREACHABLE), said.count(faults.FULL)) == (3, 1, 1)
+    assert (pauses.call_count, said.count(faults.UNREACHABLE), said.count(faults.DISK_FULL)) == (3, 1, 1)
     assert [call.kwargs["clear"] for call in collect.mock_calls] == [False, True], "half-written files are not kept"
 
 
 def test_a_wrong_password_is_not_waited_for(pauses: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(build, "standing", Mock(side_effect=OperationalError("password authentication failed")))
+    monkeypatch.setattr(
+        build, "find_installed_demo", Mock(side_effect=OperationalError("password authentication failed"))
+    )
     with pytest.raises(NotReady, match="rejects the role"):
-        starting.wait(static=False)
+        starting.wait_until_ready(static=False)
     assert not pauses.called

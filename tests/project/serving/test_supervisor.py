@@ -13,13 +13,13 @@ from pathlib import Path
 import pytest
 
 from mulin.project.serving import supervisor
-from mulin.project.serving.supervisor import Child
+from mulin.project.serving.supervisor import SupervisedProcess
 
 pytestmark = pytest.mark.once
 
 
 def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() -> None:
-    child = Child([sys.executable, "-c", "raise SystemExit(3)"])
+    child = SupervisedProcess([sys.executable, "-c", "raise SystemExit(3)"])
     now, pauses = 1000.0, []
     for _ in range(7):
         child.poll_or_start(now)
@@ -35,11 +35,11 @@ def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() ->
 
 
 def test_a_child_that_was_well_for_long_starts_again_at_once() -> None:
-    child = Child([sys.executable, "-c", ""], pause=30)
+    child = SupervisedProcess([sys.executable, "-c", ""], pause=30)
     child.poll_or_start(0)
     assert child.process is not None
     child.process.wait(30)
-    child.poll_or_start(supervisor.WELL + 1)
+    child.poll_or_start(supervisor.HEALTHY_AFTER_SECONDS + 1)
     assert child.pause == 1
 
 

@@ -12,7 +12,7 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Day
 from mulin.project import nightly
 from mulin.project.serving import working
-from mulin.project.serving.clock import ClockWatch
+from mulin.project.serving.clock import ClockJumpDetector
 from tests.project.homes import settle
 
 pytestmark = pytest.mark.django_db
@@ -21,16 +21,16 @@ MONTH = timedelta(days=30)
 
 def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
     settle()
-    now, watch, sealed = timezone.now(), ClockWatch(), []
+    now, watch, sealed = timezone.now(), ClockJumpDetector(), []
     for ahead in (timedelta(0), MONTH, timedelta(0)):
         time_machine.move_to(now + ahead, tick=False)
-        working._tick(watch)
+        working._tick_if_clock_trusted(watch)
         sealed.append((Day.objects.count(), watch.jumped))
     assert sealed == [(3, False), (3, True), (3, False)]
 
 
 def test_a_jump_that_lasts_a_day_is_believed() -> None:
-    now, watch = timezone.now(), ClockWatch()
+    now, watch = timezone.now(), ClockJumpDetector()
     assert watch.is_clock_trusted(now, uptime=0)
     later = [
         watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 23, 24, 25)
@@ -39,7 +39,7 @@ def test_a_jump_that_lasts_a_day_is_believed() -> None:
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
-    written, watch = settle().photo.thread.opened_at, ClockWatch()
+    written, watch = settle().photo.thread.opened_at, ClockJumpDetector()
     assert watch.is_clock_trusted(written - 100 * MONTH, uptime=0)
     assert watch.is_clock_trusted(written + timedelta(hours=12), uptime=60)
 
@@ -47,5 +47,5 @@ def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
 def test_a_night_done_under_the_wrong_clock_is_done_again_on_its_day() -> None:
     noon = start_of_day(to_local_date(timezone.now())) + timedelta(hours=12)
     for now in (noon + MONTH, noon, noon + MONTH, noon + MONTH):
-        nightly.ask_due(now)
+        nightly.queue_due_nightly_jobs(now)
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 3

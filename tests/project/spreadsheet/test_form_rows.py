@@ -2,8 +2,8 @@
 
 import pytest
 
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import PEOPLE, guess
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 from tests.project.spreadsheet.files import texts, xlsx
 
 HEAD, WANG = "序号,社区,姓名,门牌,年龄\n", "1,桂花新村,王秀兰,3-201,82\n"
@@ -23,7 +23,7 @@ HEAD, WANG = "序号,社区,姓名,门牌,年龄\n", "1,桂花新村,王秀兰,3
     ],
 )
 def test_the_row_that_describes_the_columns_is_no_entry(row):
-    sheet = read(f"{HEAD}{row}\n{WANG}".encode())
+    sheet = read_spreadsheet(f"{HEAD}{row}\n{WANG}".encode())
     assert sheet.head == ("序号", "社区", "姓名", "门牌", "年龄")
     assert [line.number for line in sheet.lines] == [3]
     assert sheet.told[0].startswith("栏号或填写说明没有当作名单里的一条：第 2 行")
@@ -31,7 +31,7 @@ def test_the_row_that_describes_the_columns_is_no_entry(row):
 
 def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
     rows = [["序号", "姓名", "门牌"], [None, "(1)", "(2)"], [1, "王秀兰", "3-201"]]
-    sheet = read(xlsx(*rows, change=lambda book: book.active.merge_cells("A1:A2")))
+    sheet = read_spreadsheet(xlsx(*rows, change=lambda book: book.active.merge_cells("A1:A2")))
     assert (sheet.head, texts(sheet)) == (("序号", "姓名", "门牌"), [["1", "王秀兰", "3-201"]])
 
 
@@ -39,7 +39,7 @@ def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
     "row", ["2,,,,", "2", "02.,,,,", "A002,,,,", "2,桂花新村,,,", "2,,,,0", "2,,,,#VALUE!", "2,,/,/,"]
 )
 def test_a_numbered_row_that_nobody_filled_in_is_no_entry(row):
-    sheet = read(f"{HEAD}{WANG}{row}\n{row}\n".encode())
+    sheet = read_spreadsheet(f"{HEAD}{WANG}{row}\n{row}\n".encode())
     assert (len(sheet.lines), sheet.told) == (1, ("只有序号、没有填的行没有读：第 3 行、第 4 行。",))
 
 
@@ -54,7 +54,7 @@ def test_a_numbered_row_that_nobody_filled_in_is_no_entry(row):
     ],
 )
 def test_a_row_that_says_anything_stays(text):
-    assert len(read(text.encode()).lines) == 2
+    assert len(read_spreadsheet(text.encode()).lines) == 2
 
 
 def test_a_numbered_row_within_a_merged_entry_stays():
@@ -64,7 +64,7 @@ def test_a_numbered_row_within_a_merged_entry_stays():
         book.active.merge_cells("B2:B4")
         book.active.merge_cells("C2:C3")
 
-    assert [line.number for line in read(xlsx(*rows, change=merge)).lines] == [2, 3]
+    assert [line.number for line in read_spreadsheet(xlsx(*rows, change=merge)).lines] == [2, 3]
 
 
 @pytest.mark.parametrize(
@@ -76,5 +76,5 @@ def test_a_numbered_row_within_a_merged_entry_stays():
     ],
 )
 def test_what_forms_write_around_a_head_is_passed_over(heads):
-    sheet = read(f"登记表\n{heads}\n王秀兰,3-201,13800001234\n".encode())
-    assert guess(PEOPLE, sheet.head) == {"name": 0, "door": 1, "phone": 2}
+    sheet = read_spreadsheet(f"登记表\n{heads}\n王秀兰,3-201,13800001234\n".encode())
+    assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0, "door": 1, "phone": 2}

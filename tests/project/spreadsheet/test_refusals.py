@@ -7,7 +7,7 @@ from pathlib import Path
 import openpyxl
 import pytest
 
-from mulin.project.spreadsheet import MOST_BYTES, BadTable, read
+from mulin.project.spreadsheet import MOST_BYTES, BadTable, read_spreadsheet
 
 
 def xlsx(*rows, title="Sheet"):
@@ -62,7 +62,7 @@ OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 )
 def test_what_cannot_be_read_is_refused_in_words(data, words):
     with pytest.raises(BadTable, match=words):
-        read(data)
+        read_spreadsheet(data)
 
 
 def test_entities_of_a_file_are_never_unfolded():
@@ -76,5 +76,5 @@ def test_entities_of_a_file_are_never_unfolded():
         f'<Workbook xmlns="{office}" xmlns:ss="{office}">'
         f'<Worksheet ss:Name="一"><Table><Row>{cells}</Row><Row>{cells}</Row></Table></Worksheet></Workbook>'
     )
-    sheet = read(data.encode())
+    sheet = read_spreadsheet(data.encode())
     assert sum(len(text) for line in sheet.lines for text in (cell.text for cell in line.cells)) < 100

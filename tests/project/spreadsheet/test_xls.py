@@ -4,7 +4,7 @@ import struct
 
 import pytest
 
-from mulin.project.spreadsheet import read
+from mulin.project.spreadsheet import read_spreadsheet
 
 
 def record(code, data=b""):
@@ -44,4 +44,4 @@ def xls(value, format_number):
     ],
 )
 def test_built_in_formats_are_read(value, format_number, text):
-    assert [cell.text for cell in read(xls(value, format_number)).lines[0].cells] == ["王秀兰", text]
+    assert [cell.text for cell in read_spreadsheet(xls(value, format_number)).lines[0].cells] == ["王秀兰", text]

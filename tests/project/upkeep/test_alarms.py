@@ -8,15 +8,15 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 from django.utils import translation
 
-from mulin.project.backup.status import Backup, Drill
-from mulin.project.upkeep.alarms import alarms
-from mulin.project.upkeep.facts import Facts, Verified
+from mulin.project.backup.status import BackupSummary, DrillResult
+from mulin.project.upkeep.alarms import list_operator_alarms
+from mulin.project.upkeep.facts import SystemStatus, VerificationResult
 
 NOW = datetime(2026, 11, 24, 4, tzinfo=UTC)
 HOUR = timedelta(hours=1)
-BACKUP = Backup("b", NOW - 10 * HOUR, 1.0, 10**6, 3, 14, True, NOW - 10 * HOUR)
-DRILL = Drill("b", NOW - 9 * HOUR, 5.0, ("counts",), ())
-WELL = Facts(
+BACKUP = BackupSummary("b", NOW - 10 * HOUR, 1.0, 10**6, 3, 14, True, NOW - 10 * HOUR)
+DRILL = DrillResult("b", NOW - 9 * HOUR, 5.0, ("counts",), ())
+WELL = SystemStatus(
     production=True,
     mulin="1",
     database="SQLite 3",
@@ -28,7 +28,7 @@ WELL = Facts(
     overdue_since=NOW - timedelta(seconds=5),
     worker_seen=NOW - timedelta(seconds=59),
     failed_lately=0,
-    verified=Verified(NOW - 9 * HOUR, 0, 1000),
+    verified=VerificationResult(NOW - 9 * HOUR, 0, 1000),
     backups_on=True,
     backups_unreadable="",
     encrypted=True,
@@ -42,7 +42,7 @@ WELL = Facts(
 
 
 def test_nothing_to_do_when_all_is_well() -> None:
-    assert alarms(WELL, NOW) == []
+    assert list_operator_alarms(WELL, NOW) == []
 
 
 @pytest.mark.parametrize(
@@ -64,21 +64,21 @@ def test_nothing_to_do_when_all_is_well() -> None:
         ({"drill": None}, "没有试着恢复", False),
         ({"drill": replace(DRILL, at=NOW - 51 * HOUR)}, "没有试着恢复", False),
         ({"drill": replace(DRILL, wrong=("counts",))}, "没有通过", True),
-        ({"verified": Verified(NOW - 9 * HOUR, 2, 1000)}, "不对的地方", True),
-        ({"verified": Verified(NOW - 51 * HOUR, 0, 1000)}, "没有核对", False),
+        ({"verified": VerificationResult(NOW - 9 * HOUR, 2, 1000)}, "不对的地方", True),
+        ({"verified": VerificationResult(NOW - 51 * HOUR, 0, 1000)}, "没有核对", False),
         ({"written": NOW + HOUR}, "的钟比台账", True),
         ({"sealed_day": date(2026, 11, 22)}, "没有封", True),
     ],
 )
 def test_one_fact_one_alarm(change: dict[str, object], word: str, *, grave: bool) -> None:
-    (found,) = alarms(replace(WELL, **change), NOW)
+    (found,) = list_operator_alarms(replace(WELL, **change), NOW)
     assert word in str(found.what)
     assert found.grave is grave
     assert str(found.todo)
 
 
 def test_the_grave_ones_come_first_and_speak_english_too() -> None:
-    found = alarms(replace(WELL, failed_lately=1, backup=None), NOW)
+    found = list_operator_alarms(replace(WELL, failed_lately=1, backup=None), NOW)
     assert [one.grave for one in found] == [True, False]
     with translation.override("en"):
         assert not any("一" <= sign <= "鿿" for one in found for sign in f"{one.what}{one.todo}")

@@ -50,10 +50,10 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     gateways = {"sms": Mock(spec=["send"]), "email": Mock(spec=["send"])}
     gateways["email"].send.side_effect = [OSError, None, None]
     monkeypatch.setattr(alerts.ports, "port", gateways.get)
-    monkeypatch.setattr(alerts, "alarms", lambda *_: [])  # whatever the disk of this machine
-    sender, counts = alerts.Alerts(), []
+    monkeypatch.setattr(alerts, "list_operator_alarms", lambda *_: [])  # whatever the disk of this machine
+    sender, counts = alerts.AlertSender(), []
     for hours in (1, 7, 8, 9, 31):
-        for _minute in range(alerts.EVERY):
+        for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
             sender.send_due_alerts(NIGHT + timedelta(hours=hours))
         counts.append([one.send.call_count for one in gateways.values()])
     assert counts == [[0, 0], [1, 1], [1, 2], [1, 2], [2, 3]]
@@ -63,6 +63,6 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
 
 
 def test_a_database_that_is_down_is_itself_the_news(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(alerts, "gather", Mock(side_effect=OperationalError))
+    monkeypatch.setattr(alerts, "collect_system_status", Mock(side_effect=OperationalError))
     monkeypatch.setattr(alerts.connections, "close_all", Mock())
-    assert alerts.troubles(NIGHT) == ["连不上数据库。"]
+    assert alerts.list_grave_problems(NIGHT) == ["连不上数据库。"]

@@ -34,12 +34,12 @@ def body(steward: Client, query: str = "") -> str:
 
 
 def test_the_night_asks_once_and_only_after_its_hour() -> None:
-    nightly.ask_due(NIGHT - timedelta(hours=1))
+    nightly.queue_due_nightly_jobs(NIGHT - timedelta(hours=1))
     assert not Job.objects.filter(kind=nightly.VERIFY).exists()
     for minutes in (0, 1, 60):
-        nightly.ask_due(NIGHT + timedelta(minutes=minutes))
+        nightly.queue_due_nightly_jobs(NIGHT + timedelta(minutes=minutes))
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 1
-    nightly.ask_due(NIGHT + timedelta(days=1))
+    nightly.queue_due_nightly_jobs(NIGHT + timedelta(days=1))
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 2
 
 

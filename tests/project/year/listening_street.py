@@ -19,7 +19,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.records import calendar
 from mulin.core.records.days import ZONE
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests.apps.care.town import seen_by
 from tests.apps.sharing.shelves import facility
 from tests.project.year.listener import Date, Listener
@@ -179,7 +179,7 @@ class ListeningStreet(Street):
 
     def _run_clock(self, hour: int, minute: int = 0) -> None:
         self.now = self.at(0, hour, minute)
-        tick(self.now)
+        run_minute_tick(self.now)
         self._note_lost_turns()
         self.now += timedelta(minutes=1)
         delivery.schedule_delivery_if_due(self.now)  # as the next minute's tick would

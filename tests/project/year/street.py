@@ -22,7 +22,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.tick import tick
+from mulin.project.tick import run_minute_tick
 from tests import world
 from tests.apps.care import town
 
@@ -130,4 +130,4 @@ class Street:
         if numbers := list(calls.values_list("number", flat=True)):
             self.do(notifications.record_contact_attempt, numbers=numbers, reached=self.chance(0.7))
         self.now = morning + timedelta(days=1)
-        tick(self.now - timedelta(minutes=1))
+        run_minute_tick(self.now - timedelta(minutes=1))

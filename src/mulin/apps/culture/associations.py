@@ -99,7 +99,7 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
         if state != row.state:
             yield checks.Finding(row.number, "社团现在的样子和台账里记的对不上")
         posted = [line.payload for line in lines if line.verb == "association_account"]
-        figures = {fact["year"]: canon.dumps(fact["figures"]) for fact in posted}
+        figures = {fact["year"]: canon.to_canonical_json(fact["figures"]) for fact in posted}
         if figures != {one.year: one.figures for one in row.accounts.all()}:
             yield checks.Finding(row.number, "社团公示的账和台账里记的对不上")
         yield 1

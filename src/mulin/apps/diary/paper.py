@@ -19,7 +19,7 @@ from mulin.core.places.models import Kind
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.engines import typeset
-from mulin.engines.typeset.dates import english_day, full_day
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 
 def render_diary_volume(
@@ -92,7 +92,7 @@ def redact_names(text: str, names: Iterable[str]) -> str:
 
 
 def _format_full_date(day: date) -> str:
-    return english_day(day) if is_english_active() else full_day(day)
+    return format_english_date(day) if is_english_active() else format_chinese_date(day)
 
 
 def _build_volume_note(row: DiaryEntry) -> typeset.Noted:

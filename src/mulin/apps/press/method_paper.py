@@ -18,14 +18,14 @@ from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 from mulin.engines.typeset.blocks import Block
-from mulin.engines.typeset.dates import english_day, full_day
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 
 def render_method_pdf(
     request: HttpRequest, method: Method, told: Sequence[MethodFigure], *, today: date
 ) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
-    card, written = method.card, english_day if is_english_active() else full_day
+    card, written = method.card, format_english_date if is_english_active() else format_chinese_date
     blocks: list[Block] = [
         typeset.Paragraph(card.problem),
         typeset.Heading(_("怎么做")),

@@ -56,7 +56,7 @@ def create_compliance_sheet(
     approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
     require(not approvers or approvers - set(staff), _("能审批的人都在名单上。请留出一位，另填一份。"))
-    facts = canon.dumps(queries.compute_sheet_facts(kind, year, staff))
+    facts = canon.to_canonical_json(queries.compute_sheet_facts(kind, year, staff))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
             return Sheet.objects.get(uuid=earlier)
@@ -64,7 +64,7 @@ def create_compliance_sheet(
             kind=kind,
             subject=subject,
             year=year,
-            answers=canon.dumps(dict(answers)),
+            answers=canon.to_canonical_json(dict(answers)),
             facts=facts,
             staff=" ".join(staff),
             made_by=by.ref,

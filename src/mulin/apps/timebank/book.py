@@ -14,8 +14,8 @@ from mulin.apps.timebank.models import RuleSet
 from mulin.core.records import appendonly
 from mulin.engines import ledger
 from mulin.engines.ledger import Command, Policy, PostgresStore, Result, Settings, SqliteStore
-from mulin.engines.ledger.functions import functions
-from mulin.engines.ledger.schema import guards, unguard
+from mulin.engines.ledger.functions import build_pg_function_sql
+from mulin.engines.ledger.schema import build_create_triggers_sql, build_drop_triggers_sql
 
 PREFIX = "timebank"
 ISSUE, DEBT, POOL, FUND = 1, 2, 3, 4
@@ -25,13 +25,15 @@ _SYSTEM_ACCOUNTS = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", F
 
 
 def _build_guard_sql(vendor: str) -> list[str]:
-    return guards(vendor, PREFIX) + (functions(PREFIX) if vendor == "postgresql" else [])
+    return build_create_triggers_sql(vendor, PREFIX) + (build_pg_function_sql(PREFIX) if vendor == "postgresql" else [])
 
 
 def register_ledger_guards() -> None:
     """Register the ledger's append-only guards, which every migration restores and `mulin verify` checks."""
     appendonly.register_custom_triggers(
-        appendonly.CustomTriggers(f"{PREFIX}_row", _build_guard_sql, lambda vendor: unguard(vendor, PREFIX))
+        appendonly.CustomTriggers(
+            f"{PREFIX}_row", _build_guard_sql, lambda vendor: build_drop_triggers_sql(vendor, PREFIX)
+        )
     )
 
 

@@ -35,7 +35,7 @@ def _verify_access_log() -> Iterator[int | Finding]:
         text = build_seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
         if count != seal.count:
             yield Finding(where, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
-        elif canon.link(seal.previous, text) != seal.hash:
+        elif canon.compute_chain_hash(seal.previous, text) != seal.hash:
             yield Finding(where, "这一小时的查看记录被改动过")
         head, last_id = seal.hash, seal.last_id
         heads[seal.seq] = head

@@ -20,7 +20,7 @@ from mulin.core.people.sensitive import FIELDS
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
-from mulin.engines.typeset.dates import english_day, full_day
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 LATELY, MOST = timedelta(days=183), 60
 
@@ -47,7 +47,7 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
             for row in looks
         )
         blocks += [
-            typeset.Heading(english_day(day) if is_english_active() else full_day(day)),
+            typeset.Heading(format_english_date(day) if is_english_active() else format_chinese_date(day)),
             *map(typeset.Paragraph, lines),
         ]
     if not complete:

@@ -14,7 +14,7 @@ from mulin.core.pdf_response import build_pdf_unavailable_response, needs_large_
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
-from mulin.engines.typeset.press import Name
+from mulin.engines.typeset.press import DocumentKind
 
 
 def get_letterhead(path: str) -> tuple[str, str]:
@@ -61,7 +61,7 @@ def build_pin_letter(card: Card, pin: str) -> typeset.Letter:
 
 
 def render_pdf_or_explain(
-    name: str, kind: Name, piece: typeset.Piece, place_path: str, *, discloses: Disclosure
+    name: str, kind: DocumentKind, piece: typeset.Piece, place_path: str, *, discloses: Disclosure
 ) -> HttpResponse:
     """Return a document as a PDF response, or a page that explains why it could not be typeset."""
     try:

@@ -21,7 +21,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
-from mulin.engines.text.initials import begins
+from mulin.engines.text.initials import matches_pinyin_initials
 
 
 def find_scanned_or_typed_card(typed: str) -> Card | None:
@@ -41,7 +41,11 @@ def may_be_initials(typed: str) -> bool:
 
 def name_matches_typed_text(name: str, typed: str) -> bool:
     """Return whether a name contains the typed text or begins with these initials."""
-    return begins(name, typed) if may_be_initials(typed) else build_name_key(typed) in build_name_key(name)
+    return (
+        matches_pinyin_initials(name, typed)
+        if may_be_initials(typed)
+        else build_name_key(typed) in build_name_key(name)
+    )
 
 
 def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -> tuple[list[Person], bool]:

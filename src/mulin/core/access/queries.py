@@ -40,7 +40,7 @@ def find_card_by_macs(macs: Iterable[str]) -> Card | None:
 
 def find_card_by_number(typed: str) -> Card | None:
     """Return the card with a typed number, ignoring case, blanks and look-alike characters, or None."""
-    number = canon.read_code(typed)
+    number = canon.normalize_typed_code(typed)
     if len(number) != tokens.NUMBER_LENGTH:
         return None
     return Card.objects.select_related("person").filter(number=number).first()

@@ -40,4 +40,4 @@ def serialize_job_data(value: dict[str, Any]) -> str:
     ValueError: a job keeps ids and figures, no words
     """
     _reject_free_text(value)
-    return canon.dumps(value)
+    return canon.to_canonical_json(value)

@@ -28,4 +28,4 @@ def recount_certificate_minutes(proof: Proof) -> int | None:
 
 def generate_certificate_number() -> str:
     """Return an unguessable certificate number, grouped for printing."""
-    return canon.code(secrets.token_hex(16))
+    return canon.compute_check_code(secrets.token_hex(16))

@@ -32,7 +32,7 @@ from mulin.core.records import search as search_index
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.typed import normalize_input
-from mulin.engines.text.initials import begins
+from mulin.engines.text.initials import matches_pinyin_initials
 
 LONGEST = 200  # characters of a name and a door
 MANY = 200  # people whose names begin with the same letters
@@ -114,7 +114,7 @@ def _build_initials_filter(rows: QuerySet[Person], key: str, within: str) -> Q |
     if not (within and key.isascii() and key.isalpha()):
         return None
     names = rows.filter(place_path__startswith=within).values_list("pk", "name")
-    found = [pk for pk, name in names.iterator(chunk_size=4000) if begins(name, key)]
+    found = [pk for pk, name in names.iterator(chunk_size=4000) if matches_pinyin_initials(name, key)]
     return Q(pk__in=found[:MANY]) | Q(name_key__contains=key)
 
 

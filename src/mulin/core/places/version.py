@@ -13,5 +13,5 @@ from mulin import canon
 def compute_row_fingerprint(row: Model, *fields: str) -> str:
     """Return a short hash of the current values of a row's fields; equal content gives an equal hash."""
     values: list[Any] = [getattr(row, name) for name in fields]
-    text = canon.dumps([None if value is None else str(value) for value in values])
+    text = canon.to_canonical_json([None if value is None else str(value) for value in values])
     return hashlib.sha256(text.encode()).hexdigest()[:16]

@@ -106,7 +106,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
             at=row.at,
             payload=row.payload,
         )
-        if canon.link(row.previous, text) != row.hash:
+        if canon.compute_chain_hash(row.previous, text) != row.hash:
             yield Finding(f"#{row.seq}", f"第 {row.seq} 条（{row.thread__number}）的内容被改动过")
         head = row.hash
         yield 1
@@ -123,7 +123,7 @@ def _verify_daily_codes() -> Iterator[int | Finding]:
     wanted = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
     hashes = dict(wanted.values_list("seq", "hash"))
     for day, head in heads.items():
-        if canon.code(build_daily_checksum_input(day.date, day.heads, before)) != day.code:
+        if canon.compute_check_code(build_daily_checksum_input(day.date, day.heads, before)) != day.code:
             yield Finding(day.date.isoformat(), f"{day.date} 的校验码和当日记录对不上")
         before = day.code
         if head and head["seq"] and hashes.get(head["seq"]) != head["head"]:

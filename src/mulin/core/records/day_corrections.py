@@ -133,7 +133,7 @@ def format_date_with_year(value: date) -> str:
 
 def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
     """Return a hash of the dates, which a form sends back to detect a colleague's concurrent correction."""
-    return canon.link(canon.GENESIS, " ".join(day.value.isoformat() for day in days))[:16]
+    return canon.compute_chain_hash(canon.GENESIS, " ".join(day.value.isoformat() for day in days))[:16]
 
 
 def _build_record_key(row: Model) -> str:

@@ -32,7 +32,7 @@ def end_of_day(day: date) -> datetime:
 
 def build_daily_checksum_input(day: date, heads: str, before: str) -> str:
     """Return the text that a daily checksum is computed from: date, chain heads and the previous checksum."""
-    return canon.dumps({"date": day.isoformat(), "heads": json.loads(heads), "before": before})
+    return canon.to_canonical_json({"date": day.isoformat(), "heads": json.loads(heads), "before": before})
 
 
 def record_daily_checksum(day: date, *, now: datetime) -> Day:
@@ -51,8 +51,8 @@ def record_daily_checksum(day: date, *, now: datetime) -> Day:
             last = Entry.objects.filter(at__lt=end_of_day(day)).order_by("-seq").values_list("seq", "hash").first()
             seq, head = last or (0, canon.GENESIS)
             heads[REGISTER] = {"seq": seq, "head": head}
-        text = canon.dumps(heads)
-        code = canon.code(build_daily_checksum_input(day, text, before.code if before else ""))
+        text = canon.to_canonical_json(heads)
+        code = canon.compute_check_code(build_daily_checksum_input(day, text, before.code if before else ""))
         return Day.objects.create(date=day, heads=text, code=code, sealed_at=now)
 
 
@@ -74,6 +74,6 @@ def record_missing_daily_checksums(today: date, *, now: datetime) -> list[Day]:
 
 def find_day_by_checksum(typed: str) -> Day | None:
     """Return the sealed day with a checksum typed from paper, or None."""
-    wanted = canon.read_code(typed)
+    wanted = canon.normalize_typed_code(typed)
     grouped = "-".join(wanted[start : start + 4] for start in range(0, len(wanted), 4))
     return Day.objects.filter(code=grouped).first()

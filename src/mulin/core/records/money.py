@@ -76,7 +76,7 @@ def _build_money_payload(row: Money) -> dict[str, Any]:
         "kind": row.kind,
         "fen": row.fen,
         "day": row.day.isoformat(),
-        "words": hashlib.sha256(canon.dumps([str(row.uuid), row.what, row.about]).encode()).hexdigest(),
+        "words": hashlib.sha256(canon.to_canonical_json([str(row.uuid), row.what, row.about]).encode()).hexdigest(),
         "receipt": row.receipt.sha256 if row.receipt else "",
         "counters": str(row.counters.uuid) if row.counters else "",
     }

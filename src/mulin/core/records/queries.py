@@ -13,7 +13,7 @@ from typing import TypeVar
 from django.core.paginator import Page, Paginator
 from django.db.models import Model, QuerySet, Subquery
 
-from mulin.canon import code
+from mulin.canon import compute_check_code
 from mulin.core.records.days import build_daily_checksum_input
 from mulin.core.records.models import Chain, Day, Entry
 from mulin.core.records.writing import REGISTER
@@ -100,6 +100,6 @@ def compare_day_with_register(day: Day) -> DayVerification:
         day=day,
         seq=head["seq"],
         head=head["head"],
-        code_fits=code(build_daily_checksum_input(day.date, day.heads, before)) == day.code,
+        code_fits=compute_check_code(build_daily_checksum_input(day.date, day.heads, before)) == day.code,
         head_fits=head["seq"] == 0 or stored == head["head"],
     )

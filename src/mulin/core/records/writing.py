@@ -68,7 +68,7 @@ def build_entry_hash_input(
     *, seq: int, number: str, verb: str, actor: str, on_behalf_of: str, at: datetime, payload: str
 ) -> str:
     """Return the canonical text that an entry's hash covers; the writer has already validated its parts."""
-    return canon.write(
+    return canon.encode_json_unchecked(
         {
             "seq": seq,
             "number": number,
@@ -122,7 +122,7 @@ class RegisterWriter:
     ) -> EntryData:
         """Queue a register entry on a thread, to be appended when the transaction ends."""
         line = self.build_entry(verb, payload, on_behalf_of=on_behalf_of)
-        canon.dumps([line.verb, line.actor, line.on_behalf_of, payload])  # refused here, where it is said
+        canon.to_canonical_json([line.verb, line.actor, line.on_behalf_of, payload])  # refused here, where it is said
         self.pending.append((thread, line))
         return line
 
@@ -147,7 +147,7 @@ class RegisterWriter:
         rows = []
         for thread, line in self.pending:
             seq += 1
-            payload = canon.dumps(line.payload)
+            payload = canon.to_canonical_json(line.payload)
             text = build_entry_hash_input(
                 seq=seq,
                 number=thread.number,
@@ -157,7 +157,7 @@ class RegisterWriter:
                 at=line.at,
                 payload=payload,
             )
-            previous, head = head, canon.link(head, text)
+            previous, head = head, canon.compute_chain_hash(head, text)
             rows.append(
                 Entry(
                     seq=seq,

@@ -78,7 +78,7 @@ class Outcome:
         return self.money - self.spent
 
 
-def grouped(
+def group_identical_ballots(
     costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money: int
 ) -> tuple[Counter[frozenset[str]], dict[str, int]]:
     """Count identical ballots together, and count each option's ticks.

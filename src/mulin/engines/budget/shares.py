@@ -9,11 +9,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from fractions import Fraction
 
-from mulin.engines.budget.outcome import Line, Outcome, State, grouped
+from mulin.engines.budget.outcome import Line, Outcome, State, group_identical_ballots
 
 
 @dataclass(frozen=True)
-class _Poll:
+class _GroupedVotes:
     """Votes grouped by identical ballot: the size of each group, and the groups that back each option."""
 
     costs: Mapping[str, int]
@@ -22,10 +22,10 @@ class _Poll:
     backers: dict[str, list[int]]
 
 
-class _Round:
+class _EqualSharesRun:
     """One run of the Method of Equal Shares, with `total` divided equally among the voters."""
 
-    def __init__(self, poll: _Poll, total: int) -> None:
+    def __init__(self, poll: _GroupedVotes, total: int) -> None:
         self.poll, self.total = poll, total
         self.scale = sum(poll.sizes)
         self.purses = [total] * len(poll.sizes)
@@ -83,12 +83,12 @@ class _Round:
         return sum(self.purses[group] * self.poll.sizes[group] for group in groups) // self.scale
 
 
-def _completed(poll: _Poll, money: int, step: int | None) -> _Round:
+def _run_with_completion(poll: _GroupedVotes, money: int, step: int | None) -> _EqualSharesRun:
     """Rerun Equal Shares with rising shares until nothing more fits or the next step would overspend."""
-    last = _Round(poll, money)
+    last = _EqualSharesRun(poll, money)
     while step != 0 and any(key not in last.chosen and poll.costs[key] <= money - last.spent for key in poll.backers):
         more = -(-last.total // 100) if step is None else step * sum(poll.sizes)
-        raised = _Round(poll, last.total + more)
+        raised = _EqualSharesRun(poll, last.total + more)
         if raised.spent > money:
             break
         last = raised
@@ -125,7 +125,7 @@ def equal_shares(
     >>> outcome.chosen, outcome.ties, outcome.lines[-1].shares_missing
     (('east bench', 'west ramp'), (('east bench', 'east lamp'),), 3200)
     """
-    groups, ticks = grouped(costs, ballots, money)
+    groups, ticks = group_identical_ballots(costs, ballots, money)
     if step is not None and step < 0:
         message = "a step cannot be negative"
         raise ValueError(message)
@@ -135,7 +135,7 @@ def equal_shares(
         if ticks[key] and costs[key] <= money
     }
     voters = groups.total()
-    last = _completed(_Poll(costs, ticks, list(groups.values()), backers), money, step)
+    last = _run_with_completion(_GroupedVotes(costs, ticks, list(groups.values()), backers), money, step)
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last.chosen]
     for key in sorted((key for key in costs if key not in last.chosen), key=lambda key: -ticks[key]):
         short = costs[key] - (last.sum_backer_funds(key) if voters else 0)

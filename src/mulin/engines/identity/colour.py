@@ -9,24 +9,24 @@ Rgb = tuple[int, int, int]
 Sight = Literal["protan", "deutan", "tritan"]
 
 # Machado, Oliveira and Fernandes 2009, full severity, for linear light.
-SEEN: Final[dict[Sight, tuple[tuple[float, float, float], ...]]] = {
+COLOUR_BLIND_MATRICES: Final[dict[Sight, tuple[tuple[float, float, float], ...]]] = {
     "protan": ((0.152286, 1.052583, -0.204868), (0.114503, 0.786281, 0.099216), (-0.003882, -0.048116, 1.051998)),
     "deutan": ((0.367322, 0.860646, -0.227968), (0.280085, 0.672501, 0.047413), (-0.011820, 0.042940, 0.968881)),
     "tritan": ((1.255528, -0.076749, -0.178779), (-0.078411, 0.930809, 0.147602), (0.004733, 0.691367, 0.303900)),
 }
 
 
-def _linear(value: int) -> float:
+def _srgb_to_linear(value: int) -> float:
     share = value / 255
     return share / 12.92 if share <= 0.04045 else ((share + 0.055) / 1.055) ** 2.4
 
 
-def _byte(light: float) -> int:
+def _linear_to_srgb(light: float) -> int:
     held = min(1.0, max(0.0, light))
     return round(255 * (held * 12.92 if held <= 0.0031308 else 1.055 * held ** (1 / 2.4) - 0.055))
 
 
-def oklch(lightness: float, chroma: float, hue: float) -> Rgb:
+def oklch_to_rgb(lightness: float, chroma: float, hue: float) -> Rgb:
     """Convert an OKLCH colour to sRGB, lowering its chroma until a screen can show it.
 
     Parameters
@@ -42,7 +42,7 @@ def oklch(lightness: float, chroma: float, hue: float) -> Rgb:
 
     Examples
     --------
-    >>> oklch(1, 0, 0), oklch(0, 0, 0), oklch(0.42, 0.3, 175)
+    >>> oklch_to_rgb(1, 0, 0), oklch_to_rgb(0, 0, 0), oklch_to_rgb(0.42, 0.3, 175)
     ((255, 255, 255), (0, 0, 0), (9, 90, 75))
 
     """
@@ -57,42 +57,44 @@ def oklch(lightness: float, chroma: float, hue: float) -> Rgb:
             -0.0041960863 * long - 0.7034186147 * middle + 1.7076147010 * short,
         )
         if chroma <= 0 or all(-0.0005 <= each <= 1.0005 for each in light):
-            return _byte(light[0]), _byte(light[1]), _byte(light[2])
+            return _linear_to_srgb(light[0]), _linear_to_srgb(light[1]), _linear_to_srgb(light[2])
         # Outside the sRGB gamut: give up chroma, so that lightness and hue stay as requested.
         chroma = max(0.0, chroma - 0.004)
 
 
-def luminance(colour: Rgb) -> float:
+def compute_luminance(colour: Rgb) -> float:
     """Return a colour's relative luminance, from 0 to 1."""
-    red, green, blue = map(_linear, colour)
+    red, green, blue = map(_srgb_to_linear, colour)
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue
 
 
-def contrast(one: Rgb, other: Rgb) -> float:
+def compute_contrast(one: Rgb, other: Rgb) -> float:
     """Return the WCAG 2.2 contrast ratio of two colours, from 1 to 21.
 
-    >>> round(contrast((0, 0, 0), (255, 255, 255)), 2)
+    >>> round(compute_contrast((0, 0, 0), (255, 255, 255)), 2)
     21.0
     """
-    low, high = sorted((luminance(one), luminance(other)))
+    low, high = sorted((compute_luminance(one), compute_luminance(other)))
     return (high + 0.05) / (low + 0.05)
 
 
-def seen(colour: Rgb, sight: Sight) -> Rgb:
+def simulate_colour_blindness(colour: Rgb, sight: Sight) -> Rgb:
     """Return a colour as seen by a person who lacks the red, green or blue cones.
 
-    >>> seen((255, 255, 255), "deutan")
+    >>> simulate_colour_blindness((255, 255, 255), "deutan")
     (255, 255, 255)
     """
-    light = [_linear(each) for each in colour]
-    red, green, blue = (sum(part * each for part, each in zip(row, light, strict=True)) for row in SEEN[sight])
-    return _byte(red), _byte(green), _byte(blue)
+    light = [_srgb_to_linear(each) for each in colour]
+    red, green, blue = (
+        sum(part * each for part, each in zip(row, light, strict=True)) for row in COLOUR_BLIND_MATRICES[sight]
+    )
+    return _linear_to_srgb(red), _linear_to_srgb(green), _linear_to_srgb(blue)
 
 
-def written(colour: Rgb) -> str:
+def format_hex_colour(colour: Rgb) -> str:
     """Format a colour as `#rrggbb`, for CSS, SVG and print shops.
 
-    >>> written((15, 90, 80))
+    >>> format_hex_colour((15, 90, 80))
     '#0f5a50'
     """
     return "#" + bytes(colour).hex()

@@ -9,9 +9,9 @@ from xml.sax.saxutils import escape
 
 import segno
 
-from mulin.engines.identity.colour import Rgb, written
+from mulin.engines.identity.colour import Rgb, format_hex_colour
 from mulin.engines.identity.letters import Letters
-from mulin.engines.identity.outline import Outline, Point, box, joined, number
+from mulin.engines.identity.outline import Outline, Point, build_rectangle, format_coordinate, join_outlines
 
 BLEED: Final = 3.0  # millimetres printed beyond the edge, so that a cut beside the line shows no white
 MARGIN: Final = 10.0  # round a drawing for the print shop: bleed, then cut marks
@@ -19,8 +19,8 @@ NARROW: Final = str.maketrans("‘’“”", "''\"\"")  # Chinese faces draw th
 Anchor = Literal["start", "middle", "end"]
 
 
-def _document(wide: float, high: float, title: str, inner: str) -> str:
-    w, h = number(wide), number(high)
+def _wrap_in_svg(wide: float, high: float, title: str, inner: str) -> str:
+    w, h = format_coordinate(wide), format_coordinate(high)
     return (
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{w}mm" height="{h}mm" viewBox="0 0 {w} {h}" role="img">'
         f"<title>{escape(title)}</title>{inner}</svg>"
@@ -43,7 +43,7 @@ class Drawing:
     Examples
     --------
     >>> plate = Drawing(20, 10, "门牌")
-    >>> plate.fill(box(0, 0, 20, 10), (0, 0, 0))
+    >>> plate.fill(build_rectangle(0, 0, 20, 10), (0, 0, 0))
     >>> plate.svg()[98:]
     '<title>门牌</title><path fill="#000000" d="M0 0L20 0L20 10L0 10Z"/></svg>'
 
@@ -57,7 +57,7 @@ class Drawing:
 
     def ground(self, colour: Rgb) -> None:
         """Fill the whole background with a colour, including the bleed beyond the edge."""
-        self.fill(box(-BLEED, -BLEED, self.wide + 2 * BLEED, self.high + 2 * BLEED), colour)
+        self.fill(build_rectangle(-BLEED, -BLEED, self.wide + 2 * BLEED, self.high + 2 * BLEED), colour)
 
     def add(self, inner: str) -> None:
         """Append SVG markup that was drawn earlier."""
@@ -65,13 +65,13 @@ class Drawing:
 
     def fill(self, outline: Outline, colour: Rgb) -> None:
         """Fill an outline with a colour."""
-        self._parts.append(f'<path fill="{written(colour)}" d="{outline.data}"/>')
+        self._parts.append(f'<path fill="{format_hex_colour(colour)}" d="{outline.data}"/>')
 
     def stroke(self, outline: Outline, colour: Rgb, pen: float, dashes: str = "") -> None:
         """Stroke an outline with a line `pen` millimetres wide, with round ends."""
         broken = f' stroke-dasharray="{dashes}"' if dashes else ""
         self._parts.append(
-            f'<path fill="none" stroke="{written(colour)}" stroke-width="{number(pen)}" stroke-linecap="round" '
+            f'<path fill="none" stroke="{format_hex_colour(colour)}" stroke-width="{format_coordinate(pen)}" stroke-linecap="round" '
             f'stroke-linejoin="round"{broken} d="{outline.data}"/>'
         )
 
@@ -96,7 +96,7 @@ class Drawing:
         if most and wide > most:
             size, wide = size * most / wide, most
         left = at[0] - {"start": 0.0, "middle": wide / 2, "end": wide}[anchor]
-        self.add(f'<path fill="{written(colour)}" d="{letters.path(text, size, spacing, (left, at[1]))}"/>')
+        self.add(f'<path fill="{format_hex_colour(colour)}" d="{letters.path(text, size, spacing, (left, at[1]))}"/>')
         self.missing.update(dict.fromkeys(letters.missing(text)))
         return wide
 
@@ -109,16 +109,16 @@ class Drawing:
             for dark, run in groupby(line):
                 long = len(list(run))
                 if dark:
-                    bars.append(box(column, row, long, 1))
+                    bars.append(build_rectangle(column, row, long, 1))
                 column += long
-        self.fill(joined(bars).scaled(module).moved(*at), colour)
+        self.fill(join_outlines(bars).scaled(module).moved(*at), colour)
 
     def place(self, other: Drawing, at: Point, wide: float) -> float:
         """Embed another drawing, scaled to the given width, and return its height."""
         high = other.high * wide / other.wide
         self._parts.append(
-            f'<svg x="{number(at[0])}" y="{number(at[1])}" width="{number(wide)}" height="{number(high)}" '
-            f'viewBox="0 0 {number(other.wide)} {number(other.high)}">{other.inner}</svg>'
+            f'<svg x="{format_coordinate(at[0])}" y="{format_coordinate(at[1])}" width="{format_coordinate(wide)}" height="{format_coordinate(high)}" '
+            f'viewBox="0 0 {format_coordinate(other.wide)} {format_coordinate(other.high)}">{other.inner}</svg>'
         )
         self.missing.update(other.missing)
         return high
@@ -130,19 +130,23 @@ class Drawing:
 
     def svg(self) -> str:
         """Return the drawing as an SVG document at its trimmed size."""
-        return _document(self.wide, self.high, self.title, self.inner)
+        return _wrap_in_svg(self.wide, self.high, self.title, self.inner)
 
     def for_print(self) -> str:
         """Return the drawing as an SVG document for a print shop, with 3 mm of bleed and cut marks."""
         w, h, near, far = self.wide, self.high, BLEED + 1, MARGIN - 1
         upright = "".join(
-            f"M{number(x)} {-near}V{-far}M{number(x)} {number(h + near)}V{number(h + far)}" for x in (0, w)
+            f"M{format_coordinate(x)} {-near}V{-far}M{format_coordinate(x)} {format_coordinate(h + near)}V{format_coordinate(h + far)}"
+            for x in (0, w)
         )
-        level = "".join(f"M{-near} {number(y)}H{-far}M{number(w + near)} {number(y)}H{number(w + far)}" for y in (0, h))
-        bleed = box(-BLEED, -BLEED, w + 2 * BLEED, h + 2 * BLEED).data
+        level = "".join(
+            f"M{-near} {format_coordinate(y)}H{-far}M{format_coordinate(w + near)} {format_coordinate(y)}H{format_coordinate(w + far)}"
+            for y in (0, h)
+        )
+        bleed = build_rectangle(-BLEED, -BLEED, w + 2 * BLEED, h + 2 * BLEED).data
         inner = (
             f'<clipPath id="bleed"><path d="{bleed}"/></clipPath><g transform="translate({MARGIN} {MARGIN})">'
             f'<g clip-path="url(#bleed)">{self.inner}</g>'
             f'<path fill="none" stroke="#000" stroke-width=".1" d="{upright}{level}"/></g>'
         )
-        return _document(w + 2 * MARGIN, h + 2 * MARGIN, self.title, inner)
+        return _wrap_in_svg(w + 2 * MARGIN, h + 2 * MARGIN, self.title, inner)

@@ -9,12 +9,12 @@ from typing import Final, Literal
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
 from mulin.engines.identity.motifs import MOTIFS, Shape
-from mulin.engines.identity.outline import Point, disc
+from mulin.engines.identity.outline import Point, build_circle
 from mulin.engines.identity.palette import PAPER, WHITE, Palette, palette
 
 BLACK: Final[Rgb] = (0, 0, 0)
 LONGEST, LONGEST_EN = 20, 60  # characters of a name that still makes a lock-up
-ALIKE: Final = 60  # degrees between two hues that have names of their own for everybody
+MIN_HUE_DISTANCE: Final = 60  # degrees between two hues that have names of their own for everybody
 Look = Literal["colour", "reversed", "ink"]
 
 
@@ -67,25 +67,27 @@ def alike(one: Face, other: Face) -> bool:
     >>> alike(Face("荷塘村", "", 335, "lotus"), Face("莲花里", "", 22, "lotus"))
     True
     """
-    return one.motif == other.motif and abs((one.hue - other.hue + 180) % 360 - 180) < ALIKE
+    return one.motif == other.motif and abs((one.hue - other.hue + 180) % 360 - 180) < MIN_HUE_DISTANCE
 
 
 @cache
-def _shapes(motif: str) -> tuple[Shape, ...]:
+def _get_motif_shapes(motif: str) -> tuple[Shape, ...]:
     return MOTIFS[motif].draw()
 
 
-def mark(drawing: Drawing, face: Face, at: Point, side: float, look: Look = "colour", *, ring: bool = True) -> None:
+def draw_logo_mark(
+    drawing: Drawing, face: Face, at: Point, side: float, look: Look = "colour", *, ring: bool = True
+) -> None:
     """Draw a community's round logo, shaped like an eaves tile, with its upper left corner at `at`.
 
     The look `reversed` is for a background in the community's own colour; `ink` is black only, for stamps
     and photocopies. Without its ring the logo is still clear at 16 pixels.
     """
-    drawing.add(_mark(face, at, side, look, ring=ring))
+    drawing.add(_render_logo_mark(face, at, side, look, ring=ring))
 
 
 @lru_cache(maxsize=200)
-def _mark(face: Face, at: Point, side: float, look: Look, *, ring: bool) -> str:
+def _render_logo_mark(face: Face, at: Point, side: float, look: Look, *, ring: bool) -> str:
     drawing = Drawing(side, side, face.name)
     colours, scale = face.palette, side / 100
     tones: dict[str, Rgb]
@@ -95,12 +97,12 @@ def _mark(face: Face, at: Point, side: float, look: Look, *, ring: bool) -> str:
         tones = {"light": PAPER, "gold": colours.gold, "soft": colours.line, "ground": colours.main}
     right, down = at[0] + side / 2, at[1] + side / 2
     if look != "reversed":
-        drawing.fill(disc(50 * scale, right, down), tones["ground"])
+        drawing.fill(build_circle(50 * scale, right, down), tones["ground"])
     if ring:
         radius, pen = (49.0, 2.0) if look == "reversed" else (45.4, 1.4)
-        drawing.stroke(disc(radius * scale, right, down), tones["gold"], pen * scale)
+        drawing.stroke(build_circle(radius * scale, right, down), tones["gold"], pen * scale)
     larger = scale * (1 if ring else 1.16)
-    for shape in _shapes(face.motif):
+    for shape in _get_motif_shapes(face.motif):
         outline = shape.outline.scaled(larger).moved(right, down)
         if shape.pen:
             drawing.stroke(outline, tones[shape.tone], shape.pen * larger)

@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from mulin.engines.identity import lockups, plates, stationery
-from mulin.engines.identity.colour import contrast, written
+from mulin.engines.identity.colour import compute_contrast, format_hex_colour
 from mulin.engines.identity.drawing import Drawing
 from mulin.engines.identity.face import Face
 from mulin.engines.identity.letters import Type
 from mulin.engines.identity.motifs import MOTIFS
-from mulin.engines.identity.outline import box
+from mulin.engines.identity.outline import build_rectangle
 from mulin.engines.identity.palette import PAPER, WHITE
 from mulin.engines.identity.plates import Room
 from mulin.engines.identity.posts import Pointer, in_order, post
 from mulin.engines.identity.stationery import Bearer, Contact
 
 
-def _swatches(drawing: Drawing, face: Face, type_: Type, y: float) -> None:
+def _draw_colour_swatches(drawing: Drawing, face: Face, type_: Type, y: float) -> None:
     """Draw each palette colour with its hex value and its contrast to the text colour used on it."""
     colours = face.palette
     told = (
@@ -30,11 +30,11 @@ def _swatches(drawing: Drawing, face: Face, type_: Type, y: float) -> None:
     )
     for number, (name, colour, over) in enumerate(told):
         x = 20 + number * 37.6
-        drawing.fill(box(x, y, 36, 25, 1.6), colours.line)
-        drawing.fill(box(x + 0.2, y + 0.2, 35.6, 24.6, 1.5), colour)
+        drawing.fill(build_rectangle(x, y, 36, 25, 1.6), colours.line)
+        drawing.fill(build_rectangle(x + 0.2, y + 0.2, 35.6, 24.6, 1.5), colour)
         drawing.words(name, (x + 3, y + 8.4), 5, type_.bold, over)
-        drawing.words(written(colour), (x + 3, y + 14.6), 3.5, type_.plain, over)
-        drawing.words(f"{contrast(colour, over):.1f} : 1", (x + 3, y + 20), 3.2, type_.plain, over)
+        drawing.words(format_hex_colour(colour), (x + 3, y + 14.6), 3.5, type_.plain, over)
+        drawing.words(f"{compute_contrast(colour, over):.1f} : 1", (x + 3, y + 20), 3.2, type_.plain, over)
 
 
 def guide(
@@ -54,16 +54,16 @@ def guide(
     sheet.words("四样选择，一整套样子", (400, 27), 6.4, type_.bold, colours.main, anchor="end")
     chosen = " · ".join(filter(None, (face.name, face.name_en, f"色相 {face.hue}°", MOTIFS[face.motif].name)))
     sheet.words(chosen, (400, 34), 3.6, type_.plain, colours.quiet, anchor="end", most=190)
-    _swatches(sheet, face, type_, 58)
-    sheet.place(lockups.standing(face, type_, "reversed"), (20, 91), 52)
-    sheet.fill(box(76, 91, 52, 46), WHITE)
+    _draw_colour_swatches(sheet, face, type_, 58)
+    sheet.place(lockups.draw_vertical_logo(face, type_, "reversed"), (20, 91), 52)
+    sheet.fill(build_rectangle(76, 91, 52, 46), WHITE)
     sheet.place(lockups.lying(face, type_, "ink"), (78, 94), 48)
-    sheet.place(lockups.small(face, type_), (78, 115), 48)
+    sheet.place(lockups.draw_small_logo(face, type_), (78, 115), 48)
     sheet.place(stationery.badge(face, type_, Bearer()), (132, 91), 54)
     sheet.place(stationery.card(face, type_, Bearer(), contact), (190, 91), 54)
     for number, room in enumerate(rooms[:2]):
         sheet.place(plates.door(face, type_, room), (20 + number * 114, 148), 110)
     if pointers:
         sheet.place(post(face, type_, in_order(pointers)[:4]), (252, 58), 148)
-    sheet.place(stationery.board(face, type_, contact, board), (20, 209), 380)
+    sheet.place(stationery.draw_notice_board_header(face, type_, contact, board), (20, 209), 380)
     return sheet

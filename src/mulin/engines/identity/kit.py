@@ -8,14 +8,14 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from mulin.engines.identity import lockups, plates, stationery
-from mulin.engines.identity.colour import contrast, written
+from mulin.engines.identity.colour import compute_contrast, format_hex_colour
 from mulin.engines.identity.drawing import BLEED, Drawing
 from mulin.engines.identity.face import Face
 from mulin.engines.identity.letters import Type
 from mulin.engines.identity.plates import Floor, House, Room
 from mulin.engines.identity.stationery import Bearer, Contact
 
-LONG_AGO: Final = (1980, 1, 1, 0, 0, 0)  # the same kit gives the same bytes on any day
+FIXED_ZIP_DATE: Final = (1980, 1, 1, 0, 0, 0)  # the same kit gives the same bytes on any day
 
 
 def kit(
@@ -51,15 +51,19 @@ def kit(
     """
     drawn = {
         f"logo/{name}-{look}": draw(face, type_, look)
-        for name, draw in (("lying", lockups.lying), ("standing", lockups.standing), ("small", lockups.small))
+        for name, draw in (
+            ("lying", lockups.lying),
+            ("standing", lockups.draw_vertical_logo),
+            ("small", lockups.draw_small_logo),
+        )
         for look in lockups.LOOKS
     }
     drawn |= {
         "logo/mark": lockups.badge(face),
-        "paper/letterhead": stationery.letterhead(face, type_, contact),
+        "paper/letterhead": stationery.draw_letterhead(face, type_, contact),
         "paper/badge": stationery.badge(face, type_, Bearer()),
         "paper/card": stationery.card(face, type_, Bearer(), contact),
-        "wall/board": stationery.board(face, type_, contact, board),
+        "wall/board": stationery.draw_notice_board_header(face, type_, contact, board),
     }
     drawn |= {f"wall/door-{number:02}": plates.door(face, type_, room) for number, room in enumerate(rooms, 1)}
     drawn |= {f"house/{number:03}": plates.house(face, type_, each) for number, each in enumerate(houses, 1)}
@@ -80,8 +84,8 @@ def told(face: Face, drawn: Mapping[str, Drawing]) -> str:
         f"{face.name}　{face.name_en}".strip(),
         "",
         "颜色（sRGB；印前请打样，对着纸看）",
-        *(f"  {name}  {written(colour)}  {colour[0]} {colour[1]} {colour[2]}" for name, colour in named),
-        f"  主色在纸上的对比度 {contrast(colours.main, colours.paper):.1f} : 1",
+        *(f"  {name}  {format_hex_colour(colour)}  {colour[0]} {colour[1]} {colour[2]}" for name, colour in named),
+        f"  主色在纸上的对比度 {compute_contrast(colours.main, colours.paper):.1f} : 1",
         "",
         f"尺寸（毫米）。PDF 四边各多印 {BLEED:.0f} 毫米，带裁切线；SVG 是成品尺寸。字已转成轮廓，不用装字体。",
         *(["楼层牌（stairs）是一套，每个楼梯间印一套。"] if any(name.startswith("stairs/") for name in drawn) else []),
@@ -99,7 +103,7 @@ def parcel(files: Mapping[str, bytes]) -> bytes:
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as box:
         for name, data in files.items():
-            entry = zipfile.ZipInfo(name, LONG_AGO)
+            entry = zipfile.ZipInfo(name, FIXED_ZIP_DATE)
             entry.external_attr = 0o644 << 16
             # A PDF is compressed already.
             packed = zipfile.ZIP_STORED if name.endswith(".pdf") else zipfile.ZIP_DEFLATED

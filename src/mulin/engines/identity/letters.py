@@ -12,13 +12,13 @@ from typing import Any, Final, NamedTuple
 from fontTools.pens.basePen import BasePen
 from fontTools.ttLib import TTFont
 
-from mulin.engines.identity.outline import Outline, Point, joined
+from mulin.engines.identity.outline import Outline, Point, join_outlines
 
 GETA: Final = "〓"  # what Chinese printers have always put where a piece of type is missing
-_READING = RLock()  # an open font unpacks its outlines as they are drawn, and two at once spoil them
+_FONT_LOCK = RLock()  # an open font unpacks its outlines as they are drawn, and two at once spoil them
 
 
-class _Pen(BasePen):  # type: ignore[misc]
+class _OutlinePen(BasePen):  # type: ignore[misc]
     """A fontTools pen that records a glyph's outline, flipped because y grows upwards in fonts."""
 
     def __init__(self, glyphs: Any, scale: float) -> None:
@@ -58,7 +58,7 @@ class _Font(NamedTuple):
 
 
 @cache
-def _font(file: Path | str, number: int) -> _Font:
+def _load_font(file: Path | str, number: int) -> _Font:
     font = TTFont(file, fontNumber=number, lazy=True)
     return _Font(font.getBestCmap() or {}, font.getGlyphSet(), 1 / font["head"].unitsPerEm)
 
@@ -85,16 +85,16 @@ class Letters:
         return [char for char in dict.fromkeys(text) if self._find_font_with_char(char) is None]
 
     def _find_font_with_char(self, char: str) -> _Font | None:
-        fonts = (_font(*file) for file in self._files)  # one after the other: the first has nearly everything
+        fonts = (_load_font(*file) for file in self._files)  # one after the other: the first has nearly everything
         return next((font for font in fonts if ord(char) in font.names), None)
 
     def _draw_glyph(self, char: str) -> Line:
         font = self._find_font_with_char(char)
         if font is None:
             return self._drawn(GETA) if char != GETA else Line(Outline(()), 1)
-        with _READING:
+        with _FONT_LOCK:
             glyph = font.glyphs[font.names[ord(char)]]
-            pen = _Pen(font.glyphs, font.scale)
+            pen = _OutlinePen(font.glyphs, font.scale)
             glyph.draw(pen)
             return Line(Outline(tuple(pen.pieces)), glyph.width * font.scale)
 
@@ -113,7 +113,7 @@ class Letters:
             drawn = self._drawn(char)
             parts.append(drawn.outline.scaled(size).moved(right, 0))
             right += size * (drawn.wide + spacing)
-        return Line(joined(parts), right - size * spacing if text else 0)
+        return Line(join_outlines(parts), right - size * spacing if text else 0)
 
 
 @dataclass(frozen=True)

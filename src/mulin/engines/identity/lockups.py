@@ -6,24 +6,24 @@ from typing import Final
 
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import BLACK, Face, Look, mark
+from mulin.engines.identity.face import BLACK, Face, Look, draw_logo_mark
 from mulin.engines.identity.letters import Type
 from mulin.engines.identity.motifs import MOTIFS
 from mulin.engines.identity.palette import PAPER
 
 LOOKS: Final[tuple[Look, ...]] = ("colour", "reversed", "ink")
-ROOM: Final = 6.0  # free on every side: nothing comes nearer to a lock-up
+CLEAR_SPACE: Final = 6.0  # free on every side: nothing comes nearer to a lock-up
 
 
-def _inks(face: Face, look: Look) -> tuple[Rgb, Rgb]:
+def _get_name_colours(face: Face, look: Look) -> tuple[Rgb, Rgb]:
     """Return the text colours of the Chinese name and of the English name under it."""
     if look == "ink":
         return BLACK, BLACK
     return (PAPER, face.palette.soft) if look == "reversed" else (face.palette.main, face.palette.quiet)
 
 
-def _begun(face: Face, look: Look, wide: float, high: float) -> Drawing:
-    drawing = Drawing(wide + 2 * ROOM, high + 2 * ROOM, face.name)
+def _start_lockup_drawing(face: Face, look: Look, wide: float, high: float) -> Drawing:
+    drawing = Drawing(wide + 2 * CLEAR_SPACE, high + 2 * CLEAR_SPACE, face.name)
     if look == "reversed":
         drawing.ground(face.palette.main)
     return drawing
@@ -34,57 +34,59 @@ def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     size, small = (17.0, 5.6) if face.name_en else (19.0, 0.0)
     name = type_.serif.wide(face.name, size, 0.04)
     english = type_.plain.wide(face.name_en, small, 0.03)
-    drawing = _begun(face, look, 30 + 6 + max(name, english), 30)
-    inks = _inks(face, look)
-    mark(drawing, face, (ROOM, ROOM), 30, look)
-    left = ROOM + 36
-    drawing.words(face.name, (left, ROOM + (17.6 if small else 22)), size, type_.serif, inks[0], spacing=0.04)
+    drawing = _start_lockup_drawing(face, look, 30 + 6 + max(name, english), 30)
+    inks = _get_name_colours(face, look)
+    draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 30, look)
+    left = CLEAR_SPACE + 36
+    drawing.words(face.name, (left, CLEAR_SPACE + (17.6 if small else 22)), size, type_.serif, inks[0], spacing=0.04)
     if small:
-        drawing.words(face.name_en, (left + 0.6, ROOM + 26.6), small, type_.plain, inks[1], spacing=0.03)
+        drawing.words(face.name_en, (left + 0.6, CLEAR_SPACE + 26.6), small, type_.plain, inks[1], spacing=0.03)
     return drawing
 
 
-def standing(face: Face, type_: Type, look: Look = "colour") -> Drawing:
+def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the vertical logo: the mark above and the names centred below."""
     size, small = 13.0, 4.8
     wide = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, small, 0.03))
-    drawing = _begun(face, look, wide, 66 if face.name_en else 59)
-    inks = _inks(face, look)
-    middle = ROOM + wide / 2
-    mark(drawing, face, (middle - 20, ROOM), 40, look)
-    drawing.words(face.name, (middle, ROOM + 56), size, type_.serif, inks[0], anchor="middle", spacing=0.04)
-    drawing.words(face.name_en, (middle, ROOM + 64), small, type_.plain, inks[1], anchor="middle", spacing=0.03)
+    drawing = _start_lockup_drawing(face, look, wide, 66 if face.name_en else 59)
+    inks = _get_name_colours(face, look)
+    middle = CLEAR_SPACE + wide / 2
+    draw_logo_mark(drawing, face, (middle - 20, CLEAR_SPACE), 40, look)
+    drawing.words(face.name, (middle, CLEAR_SPACE + 56), size, type_.serif, inks[0], anchor="middle", spacing=0.04)
+    drawing.words(face.name_en, (middle, CLEAR_SPACE + 64), small, type_.plain, inks[1], anchor="middle", spacing=0.03)
     return drawing
 
 
-def small(face: Face, type_: Type, look: Look = "colour") -> Drawing:
+def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the compact logo: the mark and the Chinese name on one line."""
     wide = type_.serif.wide(face.name, 9, 0.03)
-    drawing = _begun(face, look, 12 + 3 + wide, 12)
-    mark(drawing, face, (ROOM, ROOM), 12, look, ring=False)
-    drawing.words(face.name, (ROOM + 15, ROOM + 9.3), 9, type_.serif, _inks(face, look)[0], spacing=0.03)
+    drawing = _start_lockup_drawing(face, look, 12 + 3 + wide, 12)
+    draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 12, look, ring=False)
+    drawing.words(
+        face.name, (CLEAR_SPACE + 15, CLEAR_SPACE + 9.3), 9, type_.serif, _get_name_colours(face, look)[0], spacing=0.03
+    )
     return drawing
 
 
 def badge(face: Face, look: Look = "colour") -> Drawing:
     """Draw the logo mark alone, for stickers, stamps and screens."""
     drawing = Drawing(40, 40, face.name)
-    mark(drawing, face, (0, 0), 40, look)
+    draw_logo_mark(drawing, face, (0, 0), 40, look)
     return drawing
 
 
 def favicon(face: Face) -> str:
     """Return the logo mark as a 32-pixel SVG favicon."""
     drawing = Drawing(32, 32, face.name)
-    mark(drawing, face, (0, 0), 32, ring=False)
+    draw_logo_mark(drawing, face, (0, 0), 32, ring=False)
     return drawing.svg().replace('width="32mm" height="32mm"', 'width="32" height="32"')
 
 
-def sprite(hue: int) -> str:
+def render_motif_sprite(hue: int) -> str:
     """Return one SVG sprite of all logo marks, each a symbol named by its motif's code."""
     symbols = []
     for code, motif in MOTIFS.items():
         drawing = Drawing(40, 40, motif.name)
-        mark(drawing, Face(motif.name, "", hue, code), (0, 0), 40)
+        draw_logo_mark(drawing, Face(motif.name, "", hue, code), (0, 0), 40)
         symbols.append(f'<symbol id="{code}" viewBox="0 0 40 40">{drawing.inner}</symbol>')
     return f'<svg xmlns="http://www.w3.org/2000/svg">{"".join(symbols)}</svg>'

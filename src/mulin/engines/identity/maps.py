@@ -10,19 +10,19 @@ from typing import Final, Literal, NamedTuple
 
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face, mark
+from mulin.engines.identity.face import Face, draw_logo_mark
 from mulin.engines.identity.letters import Letters, Type
-from mulin.engines.identity.outline import Outline, box, disc, joined, path
+from mulin.engines.identity.outline import Outline, build_circle, build_rectangle, join_outlines, parse_svg_path
 from mulin.engines.identity.palette import PAPER, WHITE
-from mulin.engines.identity.plates import picture
-from mulin.engines.identity.posts import FREE, STEPS
+from mulin.engines.identity.plates import draw_pictogram
+from mulin.engines.identity.posts import STEP_FREE_LABEL, STEPS_LABEL
 
 Metres = tuple[float, float]  # east, north of the sign
 Course = Literal["way", "path", "steps", "water", "wall"]
 WIDE, HIGH, HEAD, LIST = 600.0, 900.0, 84.0, 216.0
 HERE: Final = (300.0, 400.0)  # below the middle: one mostly goes on, not back
 TILE: Final = 27.0
-MOST: Final = 8  # goals in the list
+MAX_GOALS: Final = 8  # goals in the list
 NAME: Final = 13.5  # height of a street's name
 WATER: Final[Rgb] = (188, 214, 214)
 EDGE: Final[Rgb] = (205, 196, 180)
@@ -63,10 +63,10 @@ class Surroundings:
     reached_minutes: int = 5
 
 
-def turned(at: Metres, heading: int, scale: float) -> tuple[float, float]:
+def project_to_panel(at: Metres, heading: int, scale: float) -> tuple[float, float]:
     """Return a map point's position on the panel when the reader faces `heading`.
 
-    >>> turned((0, 100), 0, 1.0), turned((100, 0), 90, 1.0)
+    >>> project_to_panel((0, 100), 0, 1.0), project_to_panel((100, 0), 90, 1.0)
     ((300.0, 300.0), (300.0, 300.0))
     """
     angle = math.radians(heading)
@@ -76,16 +76,16 @@ def turned(at: Metres, heading: int, scale: float) -> tuple[float, float]:
     return round(HERE[0] + right * scale, 2), round(HERE[1] - ahead * scale, 2)
 
 
-def _line(points: Sequence[tuple[float, float]]) -> Outline:
+def _build_polyline(points: Sequence[tuple[float, float]]) -> Outline:
     return Outline(tuple(("L" if n else "M", (point,)) for n, point in enumerate(points)))
 
 
-def _near(points: Sequence[tuple[float, float]]) -> bool:
+def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
     xs, ys = [x for x, _ in points], [y for _, y in points]
     return max(xs) > -20 and min(xs) < WIDE + 20 and max(ys) > HEAD - 20 and min(ys) < HIGH - LIST + 20
 
 
-def _free(spot: tuple[float, float], taken: Sequence[tuple[float, float]]) -> tuple[float, float]:
+def _find_free_tile_position(spot: tuple[float, float], taken: Sequence[tuple[float, float]]) -> tuple[float, float]:
     """Return the nearest position on the map where a destination's tile covers no other tile."""
     half = TILE / 2 + 3
     low, right, high = HEAD + half, WIDE - half, HIGH - LIST - half
@@ -100,24 +100,26 @@ def _free(spot: tuple[float, float], taken: Sequence[tuple[float, float]]) -> tu
 
 
 @dataclass(frozen=True)
-class _View:
+class _MapProjection:
     """The rotation and scale that turn metres into millimetres on one map panel."""
 
     heading: int
     scale: float
 
     def project_points(self, metres: Sequence[Metres]) -> list[tuple[float, float]]:
-        return [turned(each, self.heading, self.scale) for each in metres]
+        return [project_to_panel(each, self.heading, self.scale) for each in metres]
 
 
-def _ways(drawing: Drawing, face: Face, around: Surroundings, view: _View) -> None:
+def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> None:
     """Draw the map's background: the reachable area, water, roads with their edges, and houses."""
     colours = face.palette
     for ring in around.reached:
-        rim = _line(view.project_points(ring)) + path("Z")
+        rim = _build_polyline(view.project_points(ring)) + parse_svg_path("Z")
         drawing.fill(rim, colours.tint)
         drawing.stroke(rim, colours.line, 1.6)
-    courses = [(line.kind, points) for line in around.lines if _near(points := view.project_points(line.points))]
+    courses = [
+        (line.kind, points) for line in around.lines if _overlaps_map_area(points := view.project_points(line.points))
+    ]
     pens: dict[Course, tuple[Rgb, float, str]] = {
         "water": (WATER, 13, ""),
         "wall": (colours.line, 1.4, "2 5"),
@@ -128,17 +130,21 @@ def _ways(drawing: Drawing, face: Face, around: Surroundings, view: _View) -> No
     # All road edges are drawn first and the surfaces over them, so that no edge crosses a junction.
     for edge in (True, False):
         for kind, (colour, pen, dashes) in pens.items():
-            those = [_line(points) for each, points in courses if each == kind]
+            those = [_build_polyline(points) for each, points in courses if each == kind]
             if those and not edge:
-                drawing.stroke(joined(those), colour, pen, dashes)
+                drawing.stroke(join_outlines(those), colour, pen, dashes)
             elif those and kind in {"way", "path"}:
-                drawing.stroke(joined(those), EDGE, pen + 1.6)
+                drawing.stroke(join_outlines(those), EDGE, pen + 1.6)
     half = max(2.0, 8 * view.scale)
-    spots = [spot for spot in view.project_points(around.houses) if _near([spot])]
-    drawing.fill(joined(box(x - half, y - half, 2 * half, 2 * half, half / 4) for x, y in spots), HOUSE)
+    spots = [spot for spot in view.project_points(around.houses) if _overlaps_map_area([spot])]
+    drawing.fill(
+        join_outlines(build_rectangle(x - half, y - half, 2 * half, 2 * half, half / 4) for x, y in spots), HOUSE
+    )
 
 
-def _names(drawing: Drawing, around: Surroundings, view: _View, inks: tuple[Letters, Rgb], taken: list[Metres]) -> None:
+def _draw_street_names(
+    drawing: Drawing, around: Surroundings, view: _MapProjection, inks: tuple[Letters, Rgb], taken: list[Metres]
+) -> None:
     """Label each street once, along its longest straight segment that is clear of tiles."""
     letters, ink = inks
     pieces: dict[str, list[tuple[float, Metres, Metres]]] = {}
@@ -166,53 +172,53 @@ def _names(drawing: Drawing, around: Surroundings, view: _View, inks: tuple[Lett
             break
 
 
-def _goals(drawing: Drawing, face: Face, around: Surroundings, view: _View) -> list[Metres]:
+def _draw_destination_tiles(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> list[Metres]:
     """Draw the reader's position and each destination's tile, and return the positions used.
 
     A tile that had to move away from its spot is tied to it by a line.
     """
     colours, taken = face.palette, [HERE]
     for goal, spot in zip(around.goals, view.project_points([goal.at for goal in around.goals]), strict=True):
-        x, y = _free(spot, taken)
+        x, y = _find_free_tile_position(spot, taken)
         taken.append((x, y))
         if math.dist((x, y), spot) > TILE / 2:
-            drawing.stroke(_line([spot, (x, y)]), colours.main, 1.2)
-            drawing.fill(disc(2.4, *spot), colours.main)
-        drawing.fill(box(x - TILE / 2 - 1.2, y - TILE / 2 - 1.2, TILE + 2.4, TILE + 2.4, 5), WHITE)
-        drawing.fill(box(x - TILE / 2, y - TILE / 2, TILE, TILE, 4), colours.main)
-        picture(drawing, goal.symbol, (x, y), TILE * 0.72, (WHITE, colours.main))
-    drawing.fill(path("M-15 2L0 -34L15 2Z").moved(*HERE), colours.gold)
-    drawing.fill(disc(13, *HERE), WHITE)
-    drawing.fill(disc(10.5, *HERE), HERE_RED)
+            drawing.stroke(_build_polyline([spot, (x, y)]), colours.main, 1.2)
+            drawing.fill(build_circle(2.4, *spot), colours.main)
+        drawing.fill(build_rectangle(x - TILE / 2 - 1.2, y - TILE / 2 - 1.2, TILE + 2.4, TILE + 2.4, 5), WHITE)
+        drawing.fill(build_rectangle(x - TILE / 2, y - TILE / 2, TILE, TILE, 4), colours.main)
+        draw_pictogram(drawing, goal.symbol, (x, y), TILE * 0.72, (WHITE, colours.main))
+    drawing.fill(parse_svg_path("M-15 2L0 -34L15 2Z").moved(*HERE), colours.gold)
+    drawing.fill(build_circle(13, *HERE), WHITE)
+    drawing.fill(build_circle(10.5, *HERE), HERE_RED)
     return taken
 
 
-def _listed(drawing: Drawing, face: Face, type_: Type, around: Surroundings) -> None:
+def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Surroundings) -> None:
     """List the destinations with their minutes in two columns, in the size that the longest name allows."""
-    colours, shown = face.palette, around.goals[:MOST]
-    drawing.fill(box(-3, HIGH - LIST, WIDE + 6, LIST + 3), PAPER)
-    drawing.stroke(path(f"M0 {HIGH - LIST}L{WIDE} {HIGH - LIST}"), colours.main, 1.6)
+    colours, shown = face.palette, around.goals[:MAX_GOALS]
+    drawing.fill(build_rectangle(-3, HIGH - LIST, WIDE + 6, LIST + 3), PAPER)
+    drawing.stroke(parse_svg_path(f"M0 {HIGH - LIST}L{WIDE} {HIGH - LIST}"), colours.main, 1.6)
     row = min(58.0, (LIST - 36) / max(1, -(-len(shown) // 2)))
     size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in shown)) if shown else 0
     for number, goal in enumerate(shown):
         left, top = 24 + 286 * (number % 2), HIGH - LIST + 12 + row * (number // 2)
-        drawing.fill(box(left, top, 34, 34, 5), colours.main)
-        picture(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
+        drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
+        draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
         drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=162)
         drawing.words(goal.name_en, (left + 43.4, top + 31), 10, type_.plain, colours.quiet, most=152)
         drawing.words("分钟", (left + 266, top + 18), 12, type_.bold, colours.main, anchor="end")
         drawing.words(str(goal.minutes), (left + 239, top + 18), 26, type_.bold, colours.main, anchor="end")
         if goal.step_free is not None:
-            sign, said, _english = FREE if goal.step_free else STEPS
+            sign, said, _english = STEP_FREE_LABEL if goal.step_free else STEPS_LABEL
             wide = drawing.words(said, (left + 266, top + 32), 11, type_.plain, colours.ink, anchor="end")
-            picture(drawing, sign, (left + 256 - wide, top + 28), 14, (colours.main, PAPER))
+            draw_pictogram(drawing, sign, (left + 256 - wide, top + 28), 14, (colours.main, PAPER))
 
 
-def _scale(drawing: Drawing, face: Face, type_: Type, scale: float) -> None:
+def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> None:
     """Draw a scale bar of 100 metres."""
     colours, right, y = face.palette, WIDE - 24, HIGH - 14
     left = right - 100 * scale
-    drawing.stroke(path(f"M{left} {y - 5}L{left} {y}L{right} {y}L{right} {y - 5}"), colours.main, 1.2)
+    drawing.stroke(parse_svg_path(f"M{left} {y - 5}L{left} {y}L{right} {y}L{right} {y - 5}"), colours.main, 1.2)
     drawing.words("100 米", ((left + right) / 2, y - 3.4), 10.5, type_.plain, colours.ink, anchor="middle")
 
 
@@ -224,7 +230,7 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     face, type_
         Whose, and set in what.
     around
-        At most `MOST` goals are listed.
+        At most `MAX_GOALS` goals are listed.
     heading
         Where the reader looks, in degrees from north.
     note
@@ -233,23 +239,23 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     """
     colours = face.palette
     drawing = Drawing(WIDE, HIGH, f"{face.name} 导览图")
-    view = _View(heading, min(1.3, 270 / max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])))
+    view = _MapProjection(heading, min(1.3, 270 / max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])))
     drawing.ground(PAPER)
-    _ways(drawing, face, around, view)
-    taken = _goals(drawing, face, around, view)
-    _names(drawing, around, view, (type_.plain, colours.quiet), [*taken, (WIDE - 34, HEAD + 44)])
-    _listed(drawing, face, type_, around)
-    drawing.fill(box(-3, -3, WIDE + 6, HEAD + 3), colours.main)
-    mark(drawing, face, (22, 14), 56, "reversed")
+    _draw_base_map(drawing, face, around, view)
+    taken = _draw_destination_tiles(drawing, face, around, view)
+    _draw_street_names(drawing, around, view, (type_.plain, colours.quiet), [*taken, (WIDE - 34, HEAD + 44)])
+    _draw_destination_list(drawing, face, type_, around)
+    drawing.fill(build_rectangle(-3, -3, WIDE + 6, HEAD + 3), colours.main)
+    draw_logo_mark(drawing, face, (22, 14), 56, "reversed")
     drawing.words(face.name, (94, 52), 30, type_.serif, PAPER, most=290, spacing=0.04)
     drawing.words("您在这里", (WIDE - 24, 49), 27, type_.bold, colours.gold, anchor="end")
     drawing.words("You are here", (WIDE - 24, 68), 12, type_.plain, colours.soft, anchor="end")
-    drawing.fill(disc(9, WIDE - 150, 40), WHITE)
-    drawing.fill(disc(7, WIDE - 150, 40), HERE_RED)
-    north = path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(WIDE - 34, HEAD + 34)
-    drawing.fill(disc(21, WIDE - 34, HEAD + 34), WHITE)
+    drawing.fill(build_circle(9, WIDE - 150, 40), WHITE)
+    drawing.fill(build_circle(7, WIDE - 150, 40), HERE_RED)
+    north = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(WIDE - 34, HEAD + 34)
+    drawing.fill(build_circle(21, WIDE - 34, HEAD + 34), WHITE)
     drawing.fill(north, colours.main)
     drawing.words("北", (WIDE - 34, HEAD + 69), 12, type_.bold, colours.main, anchor="middle")
     drawing.words(note, (24, HIGH - 13), 10.5, type_.plain, colours.quiet, most=WIDE - 72 - 100 * view.scale)
-    _scale(drawing, face, type_, view.scale)
+    _draw_scale_bar(drawing, face, type_, view.scale)
     return drawing

@@ -9,15 +9,15 @@ from dataclasses import dataclass
 from typing import Final
 
 Point = tuple[float, float]
-PIECE: Final = re.compile(r"([MLQCZ])([^MLQCZ]*)")
+PATH_COMMAND: Final = re.compile(r"([MLQCZ])([^MLQCZ]*)")
 NUMBER: Final = re.compile(r"-?\d*\.?\d+")
-ROUND: Final = 0.5523  # handles of a quarter circle, by its radius
+BEZIER_CIRCLE_RATIO: Final = 0.5523  # handles of a quarter circle, by its radius
 
 
-def number(value: float) -> str:
+def format_coordinate(value: float) -> str:
     """Format a coordinate with at most two decimals and never as negative zero.
 
-    >>> number(2.0), number(-0.001), number(1.256)
+    >>> format_coordinate(2.0), format_coordinate(-0.001), format_coordinate(1.256)
     ('2', '0', '1.26')
     """
     text = f"{value:.2f}".rstrip("0").rstrip(".")
@@ -30,7 +30,7 @@ class Outline:
 
     Examples
     --------
-    >>> path("M0 0L10 0").turned(90).moved(1, 1).data
+    >>> parse_svg_path("M0 0L10 0").turned(90).moved(1, 1).data
     'M1 1L1 11'
 
     """
@@ -60,53 +60,56 @@ class Outline:
     @property
     def data(self) -> str:
         """Return the outline as the `d` attribute of an SVG path."""
-        return "".join(kind + " ".join(f"{number(x)} {number(y)}" for x, y in points) for kind, points in self.pieces)
+        return "".join(
+            kind + " ".join(f"{format_coordinate(x)} {format_coordinate(y)}" for x, y in points)
+            for kind, points in self.pieces
+        )
 
 
-def path(data: str) -> Outline:
+def parse_svg_path(data: str) -> Outline:
     """Parse SVG path data with absolute coordinates into an outline.
 
-    >>> path("M0 0C1 2 3 4 5 6Z").pieces[1]
+    >>> parse_svg_path("M0 0C1 2 3 4 5 6Z").pieces[1]
     ('C', ((1.0, 2.0), (3.0, 4.0), (5.0, 6.0)))
     """
     found = []
-    for kind, rest in PIECE.findall(data):
+    for kind, rest in PATH_COMMAND.findall(data):
         numbers = [float(each) for each in NUMBER.findall(rest)]
         found.append((kind, tuple(zip(numbers[::2], numbers[1::2], strict=True))))
     return Outline(tuple(found))
 
 
-def joined(parts: Iterable[Outline]) -> Outline:
+def join_outlines(parts: Iterable[Outline]) -> Outline:
     """Combine several outlines into one."""
     return Outline(tuple(piece for part in parts for piece in part.pieces))
 
 
-def disc(radius: float, x: float = 0, y: float = 0) -> Outline:
+def build_circle(radius: float, x: float = 0, y: float = 0) -> Outline:
     """Build the outline of a circle."""
-    k = ROUND
-    unit = path(f"M0 -1C{k} -1 1 -{k} 1 0C1 {k} {k} 1 0 1C-{k} 1 -1 {k} -1 0C-1 -{k} -{k} -1 0 -1Z")
+    k = BEZIER_CIRCLE_RATIO
+    unit = parse_svg_path(f"M0 -1C{k} -1 1 -{k} 1 0C1 {k} {k} 1 0 1C-{k} 1 -1 {k} -1 0C-1 -{k} -{k} -1 0 -1Z")
     return unit.scaled(radius).moved(x, y)
 
 
-def petal(long: float, wide: float, belly: float = 0.5) -> Outline:
+def build_petal(long: float, wide: float, belly: float = 0.5) -> Outline:
     """Build a petal or leaf pointing up from the origin; `belly` (0 to 1) is how far up it is widest."""
     low, high = max(0.0, belly - 0.25) * long, min(1.0, belly + 0.25) * long
     half = wide / 1.5
-    return path(f"M0 0C{half} {-low} {half} {-high} 0 {-long}C{-half} {-high} {-half} {-low} 0 0Z")
+    return parse_svg_path(f"M0 0C{half} {-low} {half} {-high} 0 {-long}C{-half} {-high} {-half} {-low} 0 0Z")
 
 
-def box(x: float, y: float, wide: float, high: float, corner: float = 0) -> Outline:
+def build_rectangle(x: float, y: float, wide: float, high: float, corner: float = 0) -> Outline:
     """Build the outline of a rectangle whose corners are rounded by the radius `corner`."""
-    right, low, r, k = x + wide, y + high, corner, corner * (1 - ROUND)
+    right, low, r, k = x + wide, y + high, corner, corner * (1 - BEZIER_CIRCLE_RATIO)
     if not corner:
-        return path(f"M{x} {y}L{right} {y}L{right} {low}L{x} {low}Z")
-    return path(
+        return parse_svg_path(f"M{x} {y}L{right} {y}L{right} {low}L{x} {low}Z")
+    return parse_svg_path(
         f"M{x + r} {y}L{right - r} {y}C{right - k} {y} {right} {y + k} {right} {y + r}"
         f"L{right} {low - r}C{right} {low - k} {right - k} {low} {right - r} {low}"
         f"L{x + r} {low}C{x + k} {low} {x} {low - k} {x} {low - r}L{x} {y + r}C{x} {y + k} {x + k} {y} {x + r} {y}Z"
     )
 
 
-def around(shape: Outline, count: int, first: float = 0) -> Outline:
+def repeat_around_origin(shape: Outline, count: int, first: float = 0) -> Outline:
     """Repeat a shape `count` times at equal angles round the origin."""
-    return joined(shape.turned(first + 360 * step / count) for step in range(count))
+    return join_outlines(shape.turned(first + 360 * step / count) for step in range(count))

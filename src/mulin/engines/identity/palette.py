@@ -7,12 +7,14 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Final
 
-from mulin.engines.identity.colour import Rgb, contrast, oklch
+from mulin.engines.identity.colour import Rgb, compute_contrast, oklch_to_rgb
 
 PAPER: Final[Rgb] = (250, 246, 239)  # the same warm paper for everybody: neighbours on one board
 WHITE: Final[Rgb] = (255, 255, 255)
-LEGIBLE: Final = 7.0  # WCAG AAA for text of any size
-APART: Final = 4.5  # what lies on the colour is told from it by lightness alone, whatever somebody's eyes lack
+MIN_TEXT_CONTRAST: Final = 7.0  # WCAG AAA for text of any size
+MIN_ACCENT_CONTRAST: Final = (
+    4.5  # what lies on the colour is told from it by lightness alone, whatever somebody's eyes lack
+)
 
 
 @dataclass(frozen=True)
@@ -49,10 +51,10 @@ class Palette:
     paper: Rgb = PAPER
 
 
-def _dark(chroma: float, hue: float, grounds: tuple[Rgb, ...], wanted: float, start: float) -> Rgb:
+def _darken_until_legible(chroma: float, hue: float, grounds: tuple[Rgb, ...], wanted: float, start: float) -> Rgb:
     """Return the lightest colour of a hue that has the wanted contrast to every background."""
     lightness = start
-    while min(contrast(found := oklch(lightness, chroma, hue), ground) for ground in grounds) < wanted:
+    while min(compute_contrast(found := oklch_to_rgb(lightness, chroma, hue), ground) for ground in grounds) < wanted:
         lightness -= 0.004
     return found
 
@@ -76,26 +78,26 @@ def palette(hue: int) -> Palette:
     --------
     >>> from mulin.engines.identity.colour import written
     >>> green = palette(178)
-    >>> written(green.main), contrast(green.main, green.tint) >= 7, palette(538) == green
+    >>> written(green.main), compute_contrast(green.main, green.tint) >= 7, palette(538) == green
     ('#00574a', True, True)
 
     """
     turn = hue % 360
     if turn != hue:
         return palette(turn)
-    tint, soft = oklch(0.952, 0.018, turn), oklch(0.93, 0.03, turn)
-    main = _dark(0.115, turn, (PAPER, WHITE, tint, soft), LEGIBLE, 0.56)
+    tint, soft = oklch_to_rgb(0.952, 0.018, turn), oklch_to_rgb(0.93, 0.03, turn)
+    main = _darken_until_legible(0.115, turn, (PAPER, WHITE, tint, soft), MIN_TEXT_CONTRAST, 0.56)
     gold_hue = 78 + 18 * math.cos(math.radians(turn - 130))
     lightness = 0.84
-    while contrast(gold := oklch(lightness, 0.105, gold_hue), main) < APART:
+    while compute_contrast(gold := oklch_to_rgb(lightness, 0.105, gold_hue), main) < MIN_ACCENT_CONTRAST:
         lightness += 0.004
     return Palette(
         main=main,
-        deep=_dark(0.09, turn, (PAPER,), 10.5, 0.45),
+        deep=_darken_until_legible(0.09, turn, (PAPER,), 10.5, 0.45),
         tint=tint,
-        line=oklch(0.86, 0.04, turn),
+        line=oklch_to_rgb(0.86, 0.04, turn),
         soft=soft,
         gold=gold,
-        ink=oklch(0.27, 0.02, turn),
-        quiet=_dark(0.02, turn, (PAPER, tint), LEGIBLE, 0.5),
+        ink=oklch_to_rgb(0.27, 0.02, turn),
+        quiet=_darken_until_legible(0.02, turn, (PAPER, tint), MIN_TEXT_CONTRAST, 0.5),
     )

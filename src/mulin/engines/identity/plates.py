@@ -6,11 +6,11 @@ from typing import NamedTuple
 
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face, mark
+from mulin.engines.identity.face import Face, draw_logo_mark
 from mulin.engines.identity.letters import Type
-from mulin.engines.identity.outline import Point, box, path
+from mulin.engines.identity.outline import Point, build_rectangle, parse_svg_path
 from mulin.engines.identity.palette import PAPER, WHITE
-from mulin.engines.identity.symbols import symbol
+from mulin.engines.identity.symbols import get_pictogram
 
 
 class Room(NamedTuple):
@@ -43,10 +43,10 @@ class Floor(NamedTuple):
     phone: str = ""
 
 
-def picture(drawing: Drawing, code: str, at: Point, side: float, inks: tuple[Rgb, Rgb]) -> None:
+def draw_pictogram(drawing: Drawing, code: str, at: Point, side: float, inks: tuple[Rgb, Rgb]) -> None:
     """Draw a pictogram centred in a square; `inks` are the foreground and background colours."""
     scale = side / 44
-    for shape in symbol(code):
+    for shape in get_pictogram(code):
         colour, outline = inks[shape.tone == "ground"], shape.outline.scaled(scale).moved(*at)
         if shape.pen:
             drawing.stroke(outline, colour, shape.pen * scale)
@@ -59,14 +59,14 @@ def door(face: Face, type_: Type, room: Room) -> Drawing:
     colours = face.palette
     drawing = Drawing(320, 140, room.name)
     drawing.ground(PAPER)
-    drawing.fill(box(-3, -3, 117, 146), colours.main)
-    picture(drawing, room.symbol, (57, 70), 78, (WHITE, colours.main))
+    drawing.fill(build_rectangle(-3, -3, 117, 146), colours.main)
+    draw_pictogram(drawing, room.symbol, (57, 70), 78, (WHITE, colours.main))
     drawing.words(room.name, (130, 48), 33, type_.bold, colours.main, most=176)
     drawing.words(room.name_en, (130.8, 66), 13.5, type_.plain, colours.quiet, most=176)
     said = "　".join(filter(None, (room.hours, room.phone)))
     drawing.words(said, (130.6, 88), 12, type_.plain, colours.ink, most=176)
-    drawing.stroke(path("M131 101L306 101"), colours.gold, 0.8)
-    mark(drawing, face, (131, 108), 21, ring=False)
+    drawing.stroke(parse_svg_path("M131 101L306 101"), colours.gold, 0.8)
+    draw_logo_mark(drawing, face, (131, 108), 21, ring=False)
     drawing.words(
         face.name, (157, 122.6), 11.5, type_.serif, colours.main, most=149 - 34 * bool(room.link), spacing=0.03
     )
@@ -87,8 +87,8 @@ def house(face: Face, type_: Type, plate: House) -> Drawing:
     line = 110 + 0.36 * size  # however long the number is, it stands in the middle
     drawing.words(plate.number, (left, line), size, type_.bold, PAPER)
     drawing.words(plate.kind, (left + wide + 8, line), 50, type_.bold, colours.gold)
-    drawing.stroke(path("M34 216L366 216"), colours.gold, 0.9)
-    mark(drawing, face, (34, 230), 46, "reversed")
+    drawing.stroke(parse_svg_path("M34 216L366 216"), colours.gold, 0.9)
+    draw_logo_mark(drawing, face, (34, 230), 46, "reversed")
     used = drawing.words(plate.estate or face.name, (92, 251), 25, type_.bold, PAPER, most=272, spacing=0.03)
     if plate.estate and used < 200:
         drawing.words(face.name, (366, 250), 15, type_.serif, colours.soft, most=252 - used, anchor="end", spacing=0.03)
@@ -102,8 +102,8 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
     colours = face.palette
     drawing = Drawing(200, 240, f"{floor.house or face.name} {floor.number}层")
     drawing.ground(PAPER)
-    drawing.fill(box(-3, -3, 206, 41), colours.main)
-    mark(drawing, face, (14, 8), 22, "reversed")
+    drawing.fill(build_rectangle(-3, -3, 206, 41), colours.main)
+    draw_logo_mark(drawing, face, (14, 8), 22, "reversed")
     if floor.house:
         drawing.words(floor.house, (44, 25.6), 18, type_.bold, PAPER, most=144)
     else:
@@ -118,7 +118,7 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
     drawing.words(
         floor.doors or f"Floor {floor.number}", (100, 183), 20, type_.plain, colours.ink, most=172, anchor="middle"
     )
-    drawing.stroke(path("M14 197L186 197"), colours.gold, 0.8)
+    drawing.stroke(parse_svg_path("M14 197L186 197"), colours.gold, 0.8)
     if floor.phone:
         drawing.words("有事请打", (14, 219), 12, type_.plain, colours.ink)
         drawing.words(floor.phone, (186, 220.5), 20, type_.bold, colours.main, most=116, anchor="end")

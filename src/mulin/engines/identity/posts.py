@@ -7,17 +7,17 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face, mark
+from mulin.engines.identity.face import Face, draw_logo_mark
 from mulin.engines.identity.letters import Type
-from mulin.engines.identity.outline import path
+from mulin.engines.identity.outline import parse_svg_path
 from mulin.engines.identity.palette import PAPER
-from mulin.engines.identity.plates import picture
-from mulin.engines.identity.symbols import arrow
+from mulin.engines.identity.plates import draw_pictogram
+from mulin.engines.identity.symbols import build_arrow
 
-MOST: Final = 7  # lines that somebody takes in while walking
+MAX_POINTERS: Final = 7  # lines that somebody takes in while walking
 WIDE, HEAD, ROW, FOOT = 700.0, 96.0, 118.0, 52.0
-FREE: Final = ("step_free", "无台阶", "Step-free")
-STEPS: Final = ("steps", "有台阶", "Steps")
+STEP_FREE_LABEL: Final = ("step_free", "无台阶", "Step-free")
+STEPS_LABEL: Final = ("steps", "有台阶", "Steps")
 NO_DIRECTION: Final = 3.0  # metres: what is nearer has no direction
 
 
@@ -90,34 +90,34 @@ def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -
     face, type_
         Whose, and set in what.
     pointers
-        At most `MOST`, in the order they shall stand.
+        At most `MAX_POINTERS`, in the order they shall stand.
     note
         Below all: whose pace, and of which day.
 
     """
     colours = face.palette
-    shown = pointers[:MOST]
+    shown = pointers[:MAX_POINTERS]
     drawing = Drawing(WIDE, HEAD + ROW * len(shown) + FOOT, f"{face.name} 指路牌")
     drawing.ground(colours.main)
-    mark(drawing, face, (30, 17), 62, "reversed")
+    draw_logo_mark(drawing, face, (30, 17), 62, "reversed")
     drawing.words(face.name, (110, 59), 33, type_.serif, PAPER, most=320, spacing=0.04)
     drawing.words(face.name_en, (WIDE - 30, 57), 15, type_.plain, colours.soft, most=214, anchor="end")
     for row, one in enumerate(shown):
         top = HEAD + row * ROW
         middle = top + ROW / 2
-        drawing.stroke(path(f"M30 {top}L{WIDE - 30} {top}"), colours.gold, 0.8)
-        drawing.fill(arrow(one.turn).scaled(1.62).moved(68, middle), colours.gold)
-        picture(drawing, one.symbol, (152, middle), 58, (PAPER, colours.main))
+        drawing.stroke(parse_svg_path(f"M30 {top}L{WIDE - 30} {top}"), colours.gold, 0.8)
+        drawing.fill(build_arrow(one.turn).scaled(1.62).moved(68, middle), colours.gold)
+        draw_pictogram(drawing, one.symbol, (152, middle), 58, (PAPER, colours.main))
         drawing.words(one.name, (204, top + 60), 44, type_.bold, PAPER, most=318)
         drawing.words(one.name_en, (205, top + 91), 18, type_.plain, colours.soft, most=296)
         drawing.words("分钟", (WIDE - 30, top + 45), 19, type_.bold, PAPER, anchor="end")
         drawing.words("min", (WIDE - 68, top + 62), 15, type_.plain, colours.soft)
         drawing.words(str(one.minutes), (WIDE - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
         if one.step_free is not None:
-            sign, said, english = FREE if one.step_free else STEPS
+            sign, said, english = STEP_FREE_LABEL if one.step_free else STEPS_LABEL
             wide = drawing.words(english, (WIDE - 30, top + 94), 15, type_.plain, colours.soft, anchor="end")
             wide += drawing.words(said, (WIDE - 38 - wide, top + 94.6), 19, type_.bold, colours.gold, anchor="end")
-            picture(drawing, sign, (WIDE - 57 - wide, top + 87.4), 25, (colours.gold, colours.main))
-    drawing.stroke(path(f"M30 {drawing.high - FOOT}L{WIDE - 30} {drawing.high - FOOT}"), colours.gold, 0.8)
+            draw_pictogram(drawing, sign, (WIDE - 57 - wide, top + 87.4), 25, (colours.gold, colours.main))
+    drawing.stroke(parse_svg_path(f"M30 {drawing.high - FOOT}L{WIDE - 30} {drawing.high - FOOT}"), colours.gold, 0.8)
     drawing.words(note, (30, drawing.high - 19), 15, type_.plain, colours.soft, most=WIDE - 60)
     return drawing

@@ -6,9 +6,9 @@ from typing import NamedTuple
 
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face, mark
+from mulin.engines.identity.face import Face, draw_logo_mark
 from mulin.engines.identity.letters import Type
-from mulin.engines.identity.outline import Point, box, path
+from mulin.engines.identity.outline import Point, build_rectangle, parse_svg_path
 from mulin.engines.identity.palette import PAPER, WHITE
 
 
@@ -28,7 +28,7 @@ class Bearer(NamedTuple):
     phone: str = ""
 
 
-def _names(
+def _draw_community_names(
     drawing: Drawing, face: Face, type_: Type, at: Point, size: float, *, inks: tuple[Rgb, Rgb], most: float
 ) -> None:
     """Draw the community's Chinese and English names beside a logo mark centred at the height of `at`."""
@@ -40,33 +40,33 @@ def _names(
     drawing.words(face.name_en, english, size * 0.42, type_.plain, inks[1], most=most, spacing=0.03)
 
 
-def letterhead(face: Face, type_: Type, contact: Contact) -> Drawing:
+def draw_letterhead(face: Face, type_: Type, contact: Contact) -> Drawing:
     """Draw an A4 letterhead: logo and name above a double rule, contact details at the foot."""
     colours = face.palette
     drawing = Drawing(210, 297, f"{face.name} 信纸")
-    mark(drawing, face, (25, 13), 17)
-    _names(drawing, face, type_, (46, 21.5), 9, inks=(colours.main, colours.quiet), most=139)
-    drawing.fill(box(25, 34, 160, 0.9), colours.main)
-    drawing.fill(box(25, 35.7, 160, 0.25), colours.main)
-    drawing.fill(box(25, 277, 160, 0.25), colours.main)
+    draw_logo_mark(drawing, face, (25, 13), 17)
+    _draw_community_names(drawing, face, type_, (46, 21.5), 9, inks=(colours.main, colours.quiet), most=139)
+    drawing.fill(build_rectangle(25, 34, 160, 0.9), colours.main)
+    drawing.fill(build_rectangle(25, 35.7, 160, 0.25), colours.main)
+    drawing.fill(build_rectangle(25, 277, 160, 0.25), colours.main)
     drawing.words(contact.address, (25, 283.4), 3.4, type_.plain, colours.quiet, most=100)
     if contact.phone:
-        line = f"{_name_line(contact.phone)} {contact.phone}"
+        line = f"{_get_phone_label(contact.phone)} {contact.phone}"
         drawing.words(line, (185, 283.4), 3.4, type_.plain, colours.quiet, most=55, anchor="end")
     return drawing
 
 
-def board(face: Face, type_: Type, contact: Contact, parts: str) -> Drawing:
+def draw_notice_board_header(face: Face, type_: Type, contact: Contact, parts: str) -> Drawing:
     """Draw the notice board's header, 1200 by 200 mm; `parts` names the sections posted below."""
     colours = face.palette
     drawing = Drawing(1200, 200, f"{face.name} 公告栏")
     drawing.ground(colours.main)
-    drawing.fill(box(-3, 190, 1206, 13), colours.gold)
-    mark(drawing, face, (40, 25), 140, "reversed")
-    _names(drawing, face, type_, (208, 95), 66, inks=(PAPER, colours.soft), most=424)
+    drawing.fill(build_rectangle(-3, 190, 1206, 13), colours.gold)
+    draw_logo_mark(drawing, face, (40, 25), 140, "reversed")
+    _draw_community_names(drawing, face, type_, (208, 95), 66, inks=(PAPER, colours.soft), most=424)
     right = 1160.0
     if contact.link:
-        drawing.fill(box(1022, 26, 138, 138, 6), WHITE)
+        drawing.fill(build_rectangle(1022, 26, 138, 138, 6), WHITE)
         drawing.code(contact.link, (1036, 40), 110, colours.ink)
         right = 992
     drawing.words("公告栏", (right, 94), 72, type_.bold, colours.gold, anchor="end", spacing=0.12)
@@ -80,16 +80,16 @@ def badge(face: Face, type_: Type, bearer: Bearer) -> Drawing:
     colours = face.palette
     drawing = Drawing(90, 60, f"{face.name} 胸牌")
     drawing.ground(PAPER)
-    drawing.fill(box(-3, -3, 96, 20), colours.main)
-    mark(drawing, face, (6, 3.4), 10.4, "reversed")
-    _names(drawing, face, type_, (20, 8.6), 6.6, inks=(PAPER, colours.soft), most=64)
+    drawing.fill(build_rectangle(-3, -3, 96, 20), colours.main)
+    draw_logo_mark(drawing, face, (6, 3.4), 10.4, "reversed")
+    _draw_community_names(drawing, face, type_, (20, 8.6), 6.6, inks=(PAPER, colours.soft), most=64)
     if bearer.name:
         drawing.words(bearer.name, (6, 39), 17, type_.bold, colours.main, most=78, spacing=0.04)
         drawing.words(bearer.role, (6.4, 51.4), 6.8, type_.plain, colours.ink, most=78)
     else:
         for title, y in (("姓名", 35), ("岗位", 51)):
             drawing.words(title, (6, y), 5, type_.plain, colours.quiet)
-            drawing.stroke(path(f"M19 {y + 1.4}L84 {y + 1.4}"), colours.line, 0.4)
+            drawing.stroke(parse_svg_path(f"M19 {y + 1.4}L84 {y + 1.4}"), colours.line, 0.4)
     return drawing
 
 
@@ -98,17 +98,17 @@ def card(face: Face, type_: Type, bearer: Bearer, contact: Contact) -> Drawing:
     colours = face.palette
     drawing = Drawing(90, 54, f"{face.name} 联系卡")
     drawing.ground(PAPER)
-    mark(drawing, face, (6, 5), 10)
-    _names(drawing, face, type_, (19, 10), 6, inks=(colours.main, colours.quiet), most=65)
+    draw_logo_mark(drawing, face, (6, 5), 10)
+    _draw_community_names(drawing, face, type_, (19, 10), 6, inks=(colours.main, colours.quiet), most=65)
     wide = drawing.words(bearer.name or "有事找我们", (6, 27.6), 7.8, type_.bold, colours.ink, most=50, spacing=0.03)
     drawing.words(bearer.role, (9 + wide, 27.2), 4, type_.plain, colours.quiet, most=75 - wide)
-    drawing.fill(box(-3, 33, 96, 24), colours.main)
-    drawing.words(_name_line(bearer.phone or contact.phone), (6, 39.6), 3.4, type_.plain, colours.soft)
+    drawing.fill(build_rectangle(-3, 33, 96, 24), colours.main)
+    drawing.words(_get_phone_label(bearer.phone or contact.phone), (6, 39.6), 3.4, type_.plain, colours.soft)
     drawing.words(contact.address, (84, 39.6), 3.4, type_.plain, colours.soft, most=62, anchor="end")
     drawing.words(bearer.phone or contact.phone, (6, 49.4), 9.6, type_.bold, PAPER, most=78, spacing=0.02)
     return drawing
 
 
-def _name_line(phone: str) -> str:
+def _get_phone_label(phone: str) -> str:
     """Return the label for a telephone number: the public hotline must not pass for the community's own."""
     return "热线" if phone == "12345" else "电话"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from mulin.engines.identity.colour import written
+from mulin.engines.identity.colour import format_hex_colour
 from mulin.engines.identity.face import Face
 
 
@@ -27,5 +27,5 @@ def theme(face: Face) -> str:
         "mark": colours.gold,
         "on-mark": colours.ink,
     }
-    lines = "\n".join(f"  --{name}: {written(colour)};" for name, colour in tokens.items())
+    lines = "\n".join(f"  --{name}: {format_hex_colour(colour)};" for name, colour in tokens.items())
     return f"/* Link this after the other style sheets. */\n:root {{\n  color-scheme: light;\n{lines}\n}}\n"

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from mulin.canon import dumps
+from mulin.canon import to_canonical_json
 from mulin.engines.ledger.account import ACCOUNT_KINDS, UNBOUNDED_KINDS, Account
 from mulin.engines.ledger.command import Command, Settings
-from mulin.engines.ledger.moves import Group
+from mulin.engines.ledger.moves import CommandRowWriter
 from mulin.engines.ledger.result import Posted, Refused, Result
-from mulin.engines.ledger.state import Draft
+from mulin.engines.ledger.state import LedgerDraft
 
 
-def settings_basis(command: Command) -> str:
+def serialize_account_settings(command: Command) -> str:
     """Return the canonical JSON of the account settings in a command; empty if it has none."""
-    return dumps(command.settings._asdict()) if command.settings is not None else ""
+    return to_canonical_json(command.settings._asdict()) if command.settings is not None else ""
 
 
-def _settings_refusal(draft: Draft, command: Command, settings: Settings) -> Refused | None:
+def _validate_account_settings(draft: LedgerDraft, command: Command, settings: Settings) -> Refused | None:
     if settings.kind not in ACCOUNT_KINDS or command.src <= 0:
         return Refused("malformed")
     if settings.kind in UNBOUNDED_KINDS:
@@ -30,7 +30,7 @@ def _settings_refusal(draft: Draft, command: Command, settings: Settings) -> Ref
     return None
 
 
-def _open(draft: Draft, command: Command) -> Refused | None:
+def _validate_account_opening(draft: LedgerDraft, command: Command) -> Refused | None:
     settings = command.settings
     if settings is None:
         return Refused("malformed")
@@ -42,10 +42,10 @@ def _open(draft: Draft, command: Command) -> Refused | None:
         return Refused("floor")
     if settings.ceiling is not None and settings.ceiling < 0:
         return Refused("ceiling")
-    return _settings_refusal(draft, command, settings)
+    return _validate_account_settings(draft, command, settings)
 
 
-def _limits(draft: Draft, command: Command, account: Account) -> Refused | None:
+def _validate_limit_change(draft: LedgerDraft, command: Command, account: Account) -> Refused | None:
     settings = command.settings
     if settings is None:
         return Refused("malformed")
@@ -60,10 +60,10 @@ def _limits(draft: Draft, command: Command, account: Account) -> Refused | None:
         or (settings.floor is not None and account.held_out > settings.ceiling - settings.floor)
     ):
         return Refused("ceiling")
-    return _settings_refusal(draft, command, settings)
+    return _validate_account_settings(draft, command, settings)
 
 
-def _status(command: Command, account: Account) -> Refused | None:
+def _validate_status_change(command: Command, account: Account) -> Refused | None:
     if account.kind in UNBOUNDED_KINDS:
         return Refused("wrong_accounts")
     allowed = {"freeze": {"open"}, "thaw": {"frozen", "closed"}, "close": {"open", "frozen"}}[command.kind]
@@ -74,19 +74,19 @@ def _status(command: Command, account: Account) -> Refused | None:
     return None
 
 
-def administer(draft: Draft, command: Command) -> Result:
+def apply_account_command(draft: LedgerDraft, command: Command) -> Result:
     """Validate and apply a command that opens, limits, freezes, thaws or closes an account."""
     account = draft.accounts.get(command.src)
     if command.kind == "open":
-        refused = _open(draft, command)
+        refused = _validate_account_opening(draft, command)
     elif account is None:
         refused = Refused("no_account", f"account={command.src}")
     elif command.kind == "limits":
-        refused = _limits(draft, command, account)
+        refused = _validate_limit_change(draft, command, account)
     else:
-        refused = _status(command, account)
+        refused = _validate_status_change(command, account)
     if refused:
         return refused
-    group = Group(draft, command, None, settings_basis(command))
+    group = CommandRowWriter(draft, command, None, serialize_account_settings(command))
     group.write_account_row(command.kind)
     return Posted(tuple(group.rows))

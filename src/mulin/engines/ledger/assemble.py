@@ -8,13 +8,13 @@ from typing import Any
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import FIELDS, Row
-from mulin.engines.ledger.state import Service, State, Use
+from mulin.engines.ledger.state import CreditedService, State, VisitUsage
 
 ROW_COLUMNS = ", ".join(FIELDS)
 ACCOUNT_COLUMNS = ", ".join(Account._fields)
 
 
-def dead(prefix: str) -> str:
+def build_cancelled_row_sql(prefix: str) -> str:
     """Return the SQL condition that row `t` was reversed, voided, expired, or settled and then reversed."""
     return (  # table names only, no outside text
         f"(EXISTS (SELECT 1 FROM {prefix}_row r WHERE r.reverses = t.number) "  # noqa: S608
@@ -23,7 +23,7 @@ def dead(prefix: str) -> str:
     )
 
 
-def assemble(
+def build_state_from_rows(
     policies: tuple[Policy, ...],
     *,
     head: Sequence[Any],
@@ -48,7 +48,7 @@ def assemble(
     uses : iterable of (str, int, bool)
         Visit, turn and whether it stands; ascending turns.
     services : iterable
-        Helper, then the fields of `Service`; by number.
+        Helper, then the fields of `CreditedService`; by number.
 
     """
     entered = {row[0]: Row(*row) for row in rows}
@@ -59,9 +59,9 @@ def assemble(
             reversed_by[reverses] = number
         if settles is not None:
             settled_by[settles] = number
-    standing: dict[str, tuple[Service, ...]] = {}
+    standing: dict[str, tuple[CreditedService, ...]] = {}
     for helper, *values in services:
-        standing[helper] = (*standing.get(helper, ()), Service(*values))
+        standing[helper] = (*standing.get(helper, ()), CreditedService(*values))
     return State(
         policies=policies,
         accounts={values[0]: Account._make(values) for values in accounts},
@@ -69,7 +69,7 @@ def assemble(
         keys={row.key: number for number, row in entered.items()},
         reversed_by=reversed_by,
         settled_by=settled_by,
-        visits={visit: Use(turn, bool(live)) for visit, turn, live in uses},
+        visits={visit: VisitUsage(turn, bool(live)) for visit, turn, live in uses},
         services=standing,
         number=head[0],
         head=head[1],

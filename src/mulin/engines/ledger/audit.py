@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from mulin.canon import GENESIS, NotCanonical, link
+from mulin.canon import GENESIS, NotCanonical, compute_chain_hash
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.kinds import TRANSFERS
-from mulin.engines.ledger.replay import carry_out
-from mulin.engines.ledger.row import Row, body
+from mulin.engines.ledger.replay import replay_row
+from mulin.engines.ledger.row import Row, serialize_row_for_hash
 
 
 class Finding(NamedTuple):
@@ -65,7 +65,7 @@ class _Audit:
             self._check_ceilings()
         self.first = row.first
         try:
-            carry_out(self.accounts, row)
+            replay_row(self.accounts, row)
         except (KeyError, ValueError, TypeError):
             self.add_finding("account", row.number, f"src={row.src} dst={row.dst}")
         else:
@@ -78,7 +78,7 @@ class _Audit:
         if row.number != self.number + 1:
             self.add_finding("gap", row.number, f"after={self.number}")
         try:
-            expected = link(self.head, body(row))
+            expected = compute_chain_hash(self.head, serialize_row_for_hash(row))
         except NotCanonical:
             expected = ""
         if row.hash != expected:

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-LARGEST = 10**9  # minutes of one transfer, and the largest account number; keeps every sum inside 64 bits
+MAX_MINUTES_OR_ACCOUNT = (
+    10**9
+)  # minutes of one transfer, and the largest account number; keeps every sum inside 64 bits
 LONGEST_KIND = 16  # characters
-LATEST = 2**37  # seconds since 1970; beyond that calendars end
+MAX_TIMESTAMP = 2**37  # seconds since 1970; beyond that calendars end
 
 
 class Visit(NamedTuple):
@@ -108,16 +110,16 @@ class Command(NamedTuple):
     settings: Settings | None = None
 
 
-def checked(commands: Iterable[Any]) -> list[Command | None]:
+def mask_malformed_commands(commands: Iterable[Any]) -> list[Command | None]:
     """Return the commands with None in place of each malformed one."""
-    return [command if well_formed(command) else None for command in commands]
+    return [command if is_command_well_formed(command) else None for command in commands]
 
 
-def _whole(value: object, lowest: int, highest: int) -> bool:
+def _is_int_in_range(value: object, lowest: int, highest: int) -> bool:
     return type(value) is int and lowest <= value <= highest
 
 
-def _texts(values: Sequence[Any]) -> bool:
+def _are_storable_strings(values: Sequence[Any]) -> bool:
     """Return whether all values are strings of at most 64 characters that every database can store."""
     for value in values:
         if type(value) is not str or len(value) > 64:
@@ -126,29 +128,39 @@ def _texts(values: Sequence[Any]) -> bool:
     return "\x00" not in together and (together.isascii() or not any("\ud800" <= sign <= "\udfff" for sign in together))
 
 
-def _visit_well_formed(visit: Visit) -> bool:
-    return _texts(visit[:6]) and all(visit[:6]) and all(_whole(time, 0, LATEST) for time in visit[6:])
-
-
-def _settings_well_formed(settings: Settings) -> bool:
+def _is_visit_well_formed(visit: Visit) -> bool:
     return (
-        _texts(settings[:2])
-        and all(settings[:2])
-        and len(settings.kind) <= LONGEST_KIND
-        and (settings.floor is None or _whole(settings.floor, -LARGEST * 1000, LARGEST * 1000))
-        and (settings.ceiling is None or _whole(settings.ceiling, -LARGEST * 1000, LARGEST * 1000))
-        and (settings.pool is None or _whole(settings.pool, 1, LARGEST))
+        _are_storable_strings(visit[:6])
+        and all(visit[:6])
+        and all(_is_int_in_range(time, 0, MAX_TIMESTAMP) for time in visit[6:])
     )
 
 
-def well_formed(command: Command) -> bool:
+def _are_settings_well_formed(settings: Settings) -> bool:
+    return (
+        _are_storable_strings(settings[:2])
+        and all(settings[:2])
+        and len(settings.kind) <= LONGEST_KIND
+        and (
+            settings.floor is None
+            or _is_int_in_range(settings.floor, -MAX_MINUTES_OR_ACCOUNT * 1000, MAX_MINUTES_OR_ACCOUNT * 1000)
+        )
+        and (
+            settings.ceiling is None
+            or _is_int_in_range(settings.ceiling, -MAX_MINUTES_OR_ACCOUNT * 1000, MAX_MINUTES_OR_ACCOUNT * 1000)
+        )
+        and (settings.pool is None or _is_int_in_range(settings.pool, 1, MAX_MINUTES_OR_ACCOUNT))
+    )
+
+
+def is_command_well_formed(command: Command) -> bool:
     """Return whether a value is a command whose fields all have the right type and range.
 
     Examples
     --------
-    >>> well_formed(Command("k", "donate", 1, 2, 30, at=1, made_by="w1"))
+    >>> is_command_well_formed(Command("k", "donate", 1, 2, 30, at=1, made_by="w1"))
     True
-    >>> well_formed(Command("k", "donate", 1, 2, 30.0, at=1, made_by="w1"))
+    >>> is_command_well_formed(Command("k", "donate", 1, 2, 30.0, at=1, made_by="w1"))
     False
 
     """
@@ -159,17 +171,17 @@ def well_formed(command: Command) -> bool:
     reverses, settles, pending, policy, relation, age, reason, settings = others
     named = [key, kind, made_by, *[text for text in (reverses, settles, policy, relation) if text is not None]]
     return (
-        _texts([*named, approved_by, reason])
+        _are_storable_strings([*named, approved_by, reason])
         and "" not in named
         and "#" not in key
         and len(kind) <= LONGEST_KIND
         and type(src) is type(dst) is type(minutes) is type(at) is int
-        and 0 <= src <= LARGEST
-        and 0 <= dst <= LARGEST
-        and 0 <= minutes <= LARGEST
-        and 0 <= at <= LATEST
-        and (pending is None or _whole(pending, 0, LATEST))
-        and (age is None or _whole(age, 0, 200))
-        and (visit is None or (type(visit) is Visit and _visit_well_formed(visit)))
-        and (settings is None or (type(settings) is Settings and _settings_well_formed(settings)))
+        and 0 <= src <= MAX_MINUTES_OR_ACCOUNT
+        and 0 <= dst <= MAX_MINUTES_OR_ACCOUNT
+        and 0 <= minutes <= MAX_MINUTES_OR_ACCOUNT
+        and 0 <= at <= MAX_TIMESTAMP
+        and (pending is None or _is_int_in_range(pending, 0, MAX_TIMESTAMP))
+        and (age is None or _is_int_in_range(age, 0, 200))
+        and (visit is None or (type(visit) is Visit and _is_visit_well_formed(visit)))
+        and (settings is None or (type(settings) is Settings and _are_settings_well_formed(settings)))
     )

@@ -7,7 +7,7 @@ READ COMMITTED it loses updates of rows that another transaction changed while i
 from __future__ import annotations
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.assemble import ROW_COLUMNS, dead
+from mulin.engines.ledger.assemble import ROW_COLUMNS, build_cancelled_row_sql
 
 _LOAD = """
 CREATE OR REPLACE FUNCTION {p}_load(v_accounts bigint[], v_keys text[], v_visits text[], v_helpers text[],
@@ -74,12 +74,12 @@ BEGIN
 END $$"""
 
 
-def functions(prefix: str = "ledger") -> list[str]:
+def build_pg_function_sql(prefix: str = "ledger") -> list[str]:
     """Return the SQL statements that create the functions `<prefix>_load` and `<prefix>_flush`.
 
     Examples
     --------
-    >>> [statement.split("(")[0].split()[-1] for statement in functions("bank")]
+    >>> [statement.split("(")[0].split()[-1] for statement in build_pg_function_sql("bank")]
     ['bank_load', 'bank_flush']
 
     """
@@ -87,6 +87,6 @@ def functions(prefix: str = "ledger") -> list[str]:
         p=prefix,
         accounts=", ".join(f"array_agg({name})" for name in Account._fields),
         row=f"json_build_array({ROW_COLUMNS})",
-        dead=dead(prefix),
+        dead=build_cancelled_row_sql(prefix),
     )
     return [load, _FLUSH.format(p=prefix)]

@@ -9,7 +9,7 @@ PERSON, POOL, FUND, PARTNER, ISSUE, DEBT = (
 )
 
 
-class Kind(NamedTuple):
+class TransferKind(NamedTuple):
     """A kind of transfer: the accounts it runs between and the evidence and approval it requires.
 
     Parameters
@@ -32,23 +32,23 @@ class Kind(NamedTuple):
     reversible: bool = True
 
 
-TRANSFERS: dict[str, Kind] = {
-    "earn": Kind(ISSUE, PERSON, evidence=True, approval=True),  # the only path on which service makes hours
-    "exchange": Kind(PERSON, PERSON, evidence=True),  # the one served pays; nothing is made
-    "redeem": Kind(PERSON, ISSUE),
-    "gift": Kind(PERSON, PERSON),
-    "join": Kind(PERSON, PERSON),  # two accounts of one person; no cap, nothing is given away
-    "donate": Kind(PERSON, POOL | FUND),
-    "grant": Kind(POOL | FUND, PERSON, approval=True),
-    "issue": Kind(ISSUE, FUND, approval=True),
-    "carry": Kind(ISSUE, PERSON, approval=True),
-    "lapse": Kind(PERSON, ISSUE, approval=True),
-    "send": Kind(PERSON, PARTNER),
-    "receive": Kind(PARTNER, PERSON),
-    "clear": Kind(PARTNER | ISSUE, PARTNER | ISSUE, approval=True),
-    "repay": Kind(PERSON, DEBT, reversible=False),
-    "writeoff": Kind(ISSUE, PERSON, approval=True, reversible=False),
+TRANSFERS: dict[str, TransferKind] = {
+    "earn": TransferKind(ISSUE, PERSON, evidence=True, approval=True),  # the only path on which service makes hours
+    "exchange": TransferKind(PERSON, PERSON, evidence=True),  # the one served pays; nothing is made
+    "redeem": TransferKind(PERSON, ISSUE),
+    "gift": TransferKind(PERSON, PERSON),
+    "join": TransferKind(PERSON, PERSON),  # two accounts of one person; no cap, nothing is given away
+    "donate": TransferKind(PERSON, POOL | FUND),
+    "grant": TransferKind(POOL | FUND, PERSON, approval=True),
+    "issue": TransferKind(ISSUE, FUND, approval=True),
+    "carry": TransferKind(ISSUE, PERSON, approval=True),
+    "lapse": TransferKind(PERSON, ISSUE, approval=True),
+    "send": TransferKind(PERSON, PARTNER),
+    "receive": TransferKind(PARTNER, PERSON),
+    "clear": TransferKind(PARTNER | ISSUE, PARTNER | ISSUE, approval=True),
+    "repay": TransferKind(PERSON, DEBT, reversible=False),
+    "writeoff": TransferKind(ISSUE, PERSON, approval=True, reversible=False),
 }
-SECOND_STEPS = {"settle": "settled", "void": "voided", "expire": "expired"}
+PENDING_RESOLUTIONS = {"settle": "settled", "void": "voided", "expire": "expired"}
 ACCOUNT_COMMANDS = frozenset({"open", "limits", "freeze", "thaw", "close"})
 CREDITS_WITH_SURPLUS = frozenset({"earn", "exchange"})

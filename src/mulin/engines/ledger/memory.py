@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft, State, group
+from mulin.engines.ledger.state import LedgerDraft, State, iter_command_rows
 from mulin.engines.ledger.store import Needs
 
 
@@ -24,7 +24,7 @@ class MemoryStore:
 
     def __init__(self, policies: tuple[Policy, ...]) -> None:
         self.policies = policies
-        self._whole = Draft(State(policies))
+        self._whole = LedgerDraft(State(policies))
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
@@ -41,7 +41,7 @@ class MemoryStore:
         """Return the part of the ledger that `wanted` names."""
         whole = self._whole
         named = {whole.rows[whole.keys[key]].first for key in wanted.keys if key in whole.keys}
-        members = [row for first in named for row in group(whole.rows, first)]
+        members = [row for first in named for row in iter_command_rows(whole.rows, first)]
         numbers = {row.number for row in members} | {row.settles for row in members if row.settles is not None}
         rows = {number: whole.rows[number] for number in sorted(numbers)}
         ids = {*wanted.accounts}

@@ -9,113 +9,115 @@ import hashlib
 from collections.abc import Sequence
 
 
-def _leaf(text: str) -> bytes:
+def _hash_leaf(text: str) -> bytes:
     # RFC 6962 prefixes leaves with 0x00 and inner nodes with 0x01, so that one cannot pass for the other.
     return hashlib.sha256(b"\x00" + text.encode()).digest()
 
 
-def _node(left: bytes, right: bytes) -> bytes:
+def _hash_inner_node(left: bytes, right: bytes) -> bytes:
     return hashlib.sha256(b"\x01" + left + right).digest()
 
 
-def _cut(size: int) -> int:
+def _largest_power_of_two_below(size: int) -> int:
     """Return the largest power of two below `size`, where RFC 6962 splits a tree."""
     return 1 << (size - 1).bit_length() - 1
 
 
-def _tree(leaves: Sequence[bytes]) -> bytes:
+def _hash_subtree(leaves: Sequence[bytes]) -> bytes:
     if not leaves:
         return hashlib.sha256(b"").digest()
     level = list(leaves)
     while len(level) > 1:  # pairing upward and lifting the odd one gives the same tree as cutting downward
-        paired = [_node(level[place], level[place + 1]) for place in range(0, len(level) - 1, 2)]
+        paired = [_hash_inner_node(level[place], level[place + 1]) for place in range(0, len(level) - 1, 2)]
         level = paired + level[len(paired) * 2 :]
     return level[0]
 
 
-def root(hashes: Sequence[str]) -> str:
+def compute_merkle_root(hashes: Sequence[str]) -> str:
     """Return the hexadecimal Merkle root of the row hashes, taken in order.
 
     Examples
     --------
-    >>> root([])[:8]
+    >>> compute_merkle_root([])[:8]
     'e3b0c442'
 
     """
-    return _tree([_leaf(text) for text in hashes]).hex()
+    return _hash_subtree([_hash_leaf(text) for text in hashes]).hex()
 
 
-def inclusion(hashes: Sequence[str], place: int) -> list[str]:
+def build_inclusion_proof(hashes: Sequence[str], place: int) -> list[str]:
     """Return the Merkle inclusion proof of the row at index `place`: sibling nodes from the leaf upward."""
 
     def path(low: int, high: int) -> list[bytes]:
         if high - low == 1:
             return []
-        middle = low + _cut(high - low)
+        middle = low + _largest_power_of_two_below(high - low)
         if place < middle:
-            return [*path(low, middle), _tree(leaves[middle:high])]
-        return [*path(middle, high), _tree(leaves[low:middle])]
+            return [*path(low, middle), _hash_subtree(leaves[middle:high])]
+        return [*path(middle, high), _hash_subtree(leaves[low:middle])]
 
     if not 0 <= place < len(hashes):
         raise IndexError(f"place {place} of {len(hashes)}")
-    leaves = [_leaf(text) for text in hashes]
+    leaves = [_hash_leaf(text) for text in hashes]
     return [node.hex() for node in path(0, len(leaves))]
 
 
-def included(text: str, place: int, size: int, proof: Sequence[str], expected: str) -> bool:
+def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[str], expected: str) -> bool:
     """Check a Merkle inclusion proof against a root, without access to the journal.
 
     Examples
     --------
     >>> hashes = ["a", "b", "c"]
-    >>> included("c", 2, 3, inclusion(hashes, 2), root(hashes))
+    >>> is_valid_inclusion_proof("c", 2, 3, build_inclusion_proof(hashes, 2), compute_merkle_root(hashes))
     True
-    >>> included("b", 2, 3, inclusion(hashes, 2), root(hashes))
+    >>> is_valid_inclusion_proof("b", 2, 3, build_inclusion_proof(hashes, 2), compute_merkle_root(hashes))
     False
 
     """
     if not 0 <= place < size:
         return False
     sisters = [bytes.fromhex(node) for node in proof]
-    node, low, high = _leaf(text), 0, size
+    node, low, high = _hash_leaf(text), 0, size
     turns: list[bool] = []
     while high - low > 1:
-        middle = low + _cut(high - low)
+        middle = low + _largest_power_of_two_below(high - low)
         turns.append(place < middle)
         low, high = (low, middle) if place < middle else (middle, high)
     if len(turns) != len(sisters):
         return False
     for left, sister in zip(reversed(turns), sisters, strict=True):
-        node = _node(node, sister) if left else _node(sister, node)
+        node = _hash_inner_node(node, sister) if left else _hash_inner_node(sister, node)
     return node.hex() == expected
 
 
-def consistency(hashes: Sequence[str], earlier: int) -> list[str]:
+def build_consistency_proof(hashes: Sequence[str], earlier: int) -> list[str]:
     """Return the Merkle proof that the first `earlier` rows are a prefix of this tree (1 <= earlier <= size)."""
 
     def path(low: int, high: int, size: int, *, whole: bool) -> list[bytes]:
         if size == high - low:
-            return [] if whole else [_tree(leaves[low:high])]
-        cut = _cut(high - low)
+            return [] if whole else [_hash_subtree(leaves[low:high])]
+        cut = _largest_power_of_two_below(high - low)
         if size <= cut:
-            return [*path(low, low + cut, size, whole=whole), _tree(leaves[low + cut : high])]
-        return [*path(low + cut, high, size - cut, whole=False), _tree(leaves[low : low + cut])]
+            return [*path(low, low + cut, size, whole=whole), _hash_subtree(leaves[low + cut : high])]
+        return [*path(low + cut, high, size - cut, whole=False), _hash_subtree(leaves[low : low + cut])]
 
     if not 1 <= earlier <= len(hashes):
         raise IndexError(f"{earlier} of {len(hashes)}")
-    leaves = [_leaf(text) for text in hashes]
+    leaves = [_hash_leaf(text) for text in hashes]
     return [node.hex() for node in path(0, len(leaves), earlier, whole=True)]
 
 
-def consistent(earlier: int, earlier_root: str, size: int, later_root: str, proof: Sequence[str]) -> bool:
+def is_valid_consistency_proof(
+    earlier: int, earlier_root: str, size: int, later_root: str, proof: Sequence[str]
+) -> bool:
     """Check a Merkle consistency proof between two printed roots.
 
     Examples
     --------
     >>> hashes = ["a", "b", "c", "d", "e"]
-    >>> consistent(3, root(hashes[:3]), 5, root(hashes), consistency(hashes, 3))
+    >>> is_valid_consistency_proof(3, compute_merkle_root(hashes[:3]), 5, compute_merkle_root(hashes), build_consistency_proof(hashes, 3))
     True
-    >>> consistent(3, root(["a", "x", "c"]), 5, root(hashes), consistency(hashes, 3))
+    >>> is_valid_consistency_proof(3, compute_merkle_root(["a", "x", "c"]), 5, compute_merkle_root(hashes), build_consistency_proof(hashes, 3))
     False
 
     """
@@ -127,13 +129,13 @@ def consistent(earlier: int, earlier_root: str, size: int, later_root: str, proo
         if part == total:
             node = bytes.fromhex(earlier_root) if whole else nodes.pop(0)
             return node, node
-        cut = _cut(total)
+        cut = _largest_power_of_two_below(total)
         if part <= cut:
             old, new = rebuild(cut, part, whole=whole)
-            return old, _node(new, nodes.pop(0))
+            return old, _hash_inner_node(new, nodes.pop(0))
         old, new = rebuild(total - cut, part - cut, whole=False)
         left = nodes.pop(0)
-        return _node(left, old), _node(left, new)
+        return _hash_inner_node(left, old), _hash_inner_node(left, new)
 
     try:
         old, new = rebuild(size, earlier, whole=True)

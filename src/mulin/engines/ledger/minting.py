@@ -6,7 +6,7 @@ from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.command import Command, Visit
 from mulin.engines.ledger.policy import DAY, Policy, local_day
 from mulin.engines.ledger.result import Refused
-from mulin.engines.ledger.state import Draft, Service
+from mulin.engines.ledger.state import CreditedService, LedgerDraft
 
 
 def creditable(visit: Visit, policy: Policy) -> int | None:
@@ -33,7 +33,7 @@ def creditable(visit: Visit, policy: Policy) -> int | None:
     return max(0, ended - began) // 60 * rate[0] // rate[1]
 
 
-def _people(command: Command, visit: Visit, src: Account, dst: Account) -> Refused | None:
+def _validate_visit_people(command: Command, visit: Visit, src: Account, dst: Account) -> Refused | None:
     if visit.helper != dst.owner:
         return Refused("not_the_helper")
     if command.kind == "exchange" and visit.beneficiary != src.owner:
@@ -47,7 +47,7 @@ def _people(command: Command, visit: Visit, src: Account, dst: Account) -> Refus
     return None
 
 
-def _times(command: Command, visit: Visit, policy: Policy) -> Refused | None:
+def _validate_visit_times(command: Command, visit: Visit, policy: Policy) -> Refused | None:
     if visit.checkout < visit.checkin or visit.planned_until < visit.planned_from:
         return Refused("ends_before_start")
     if visit.planned_at > min(visit.planned_from, visit.checkin):
@@ -59,14 +59,16 @@ def _times(command: Command, visit: Visit, policy: Policy) -> Refused | None:
     return None
 
 
-def _minutes(command: Command, visit: Visit, policy: Policy) -> Refused | None:
+def _validate_visit_minutes(command: Command, visit: Visit, policy: Policy) -> Refused | None:
     most = creditable(visit, policy)
     if most is None:
         return Refused("no_service")
     return Refused("too_many_minutes", f"most={most}") if command.minutes > most else None
 
 
-def _history(command: Command, visit: Visit, policy: Policy, services: tuple[Service, ...]) -> Refused | None:
+def _validate_overlap_and_day_cap(
+    command: Command, visit: Visit, policy: Policy, services: tuple[CreditedService, ...]
+) -> Refused | None:
     for service in services:
         if service.began < visit.checkout and visit.checkin < service.ended:
             return Refused("overlap", f"row={service.number}")
@@ -79,7 +81,9 @@ def _history(command: Command, visit: Visit, policy: Policy, services: tuple[Ser
     return None
 
 
-def refusal(draft: Draft, command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
+def validate_earning_visit(
+    draft: LedgerDraft, command: Command, policy: Policy, src: Account, dst: Account
+) -> Refused | None:
     """Return the reason why a visit earns no hours, or None if the visit is valid."""
     visit = command.visit
     if visit is None:
@@ -88,14 +92,14 @@ def refusal(draft: Draft, command: Command, policy: Policy, src: Account, dst: A
     if use is not None and use.live:
         return Refused("visit_used")
     return (
-        _people(command, visit, src, dst)
-        or _times(command, visit, policy)
-        or _minutes(command, visit, policy)
-        or _history(command, visit, policy, draft.services.get(visit.helper, ()))
+        _validate_visit_people(command, visit, src, dst)
+        or _validate_visit_times(command, visit, policy)
+        or _validate_visit_minutes(command, visit, policy)
+        or _validate_overlap_and_day_cap(command, visit, policy, draft.services.get(visit.helper, ()))
     )
 
 
-def review(draft: Draft, command: Command, policy: Policy) -> str | None:
+def find_review_reason(draft: LedgerDraft, command: Command, policy: Policy) -> str | None:
     """Return why a valid earning must be held for review: `circle`, `burst` or None."""
     visit = command.visit
     if visit is None:

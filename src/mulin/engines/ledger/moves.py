@@ -8,16 +8,16 @@ from typing import Any
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.command import Command
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft
+from mulin.engines.ledger.state import LedgerDraft
 
 
-def sides(src: Account, dst: Account, phase: str, minutes: int) -> tuple[Account, Account]:
+def compute_balances_after(src: Account, dst: Account, phase: str, minutes: int) -> tuple[Account, Account]:
     """Return the source and destination accounts as they stand after a transfer row of the given phase.
 
     Examples
     --------
     >>> a, b = Account(1, "person", "a", posted=90), Account(2, "pool", "b")
-    >>> [(x.posted, x.held_out, x.held_in, x.seq) for x in sides(a, b, "held", 60)]
+    >>> [(x.posted, x.held_out, x.held_in, x.seq) for x in compute_balances_after(a, b, "held", 60)]
     [(90, 60, 0, 1), (0, 0, 60, 1)]
 
     """
@@ -29,7 +29,7 @@ def sides(src: Account, dst: Account, phase: str, minutes: int) -> tuple[Account
     )
 
 
-def debts(kind: str, src: Account, dst: Account, minutes: int) -> tuple[Account, Account]:
+def adjust_owed_minutes(kind: str, src: Account, dst: Account, minutes: int) -> tuple[Account, Account]:
     """Update the minutes owed: a `debt` row raises the receiver's, a `repay` row lowers the payer's."""
     if kind == "debt":
         return src, dst._replace(owed=dst.owed + minutes)
@@ -38,28 +38,28 @@ def debts(kind: str, src: Account, dst: Account, minutes: int) -> tuple[Account,
     return src, dst
 
 
-def settings_of(row: Row) -> dict[str, Any]:
+def parse_account_settings(row: Row) -> dict[str, Any]:
     """Parse the account settings stored in an account row."""
     values: dict[str, Any] = json.loads(row.basis) if row.basis else {}
     return values
 
 
-def account_after(account: Account | None, row: Row) -> Account:
+def apply_account_row(account: Account | None, row: Row) -> Account:
     """Return the account as changed by an `open`, `limits`, `freeze`, `thaw` or `close` row."""
     if account is None:
-        values = settings_of(row)
+        values = parse_account_settings(row)
         account = Account(row.src, values["kind"], values["owner"], values["floor"], values["ceiling"], values["pool"])
     elif row.kind == "limits":
-        values = settings_of(row)
+        values = parse_account_settings(row)
         account = account._replace(floor=values["floor"], ceiling=values["ceiling"])
     status = {"freeze": "frozen", "thaw": "open", "close": "closed"}.get(row.kind, account.status)
     return account._replace(status=status, seq=account.seq + 1)
 
 
-class Group:
+class CommandRowWriter:
     """The writer of one command's journal rows, which numbers and keys them and updates both accounts."""
 
-    def __init__(self, draft: Draft, command: Command, policy: str | None, basis: str) -> None:
+    def __init__(self, draft: LedgerDraft, command: Command, policy: str | None, basis: str) -> None:
         self.draft = draft
         self.command = command
         self.policy = policy
@@ -90,9 +90,9 @@ class Group:
     ) -> Row:
         """Write one transfer row and update both accounts."""
         draft, command = self.draft, self.command
-        left, right = sides(draft.accounts[src], draft.accounts[dst], phase, minutes)
+        left, right = compute_balances_after(draft.accounts[src], draft.accounts[dst], phase, minutes)
         if phase in {"posted", "settled"}:
-            left, right = debts(kind, left, right, minutes)
+            left, right = adjust_owed_minutes(kind, left, right, minutes)
         draft.set_with_undo(draft.accounts, src, left)
         draft.set_with_undo(draft.accounts, dst, right)
         visit = command.visit if turn is not None else None
@@ -139,7 +139,7 @@ class Group:
                 *(self.first, None, command.made_by, command.approved_by, command.at, None, self.basis),
             )
         )
-        draft.set_with_undo(draft.accounts, command.src, account_after(before, row))
+        draft.set_with_undo(draft.accounts, command.src, apply_account_row(before, row))
         if row.kind == "open":
             opened = draft.accounts[command.src]
             if opened.kind in {"issue", "debt"}:

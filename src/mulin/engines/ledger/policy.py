@@ -15,7 +15,7 @@ _ZONE = ZoneInfo("Asia/Shanghai")
 
 
 @functools.lru_cache(maxsize=4096)
-def _day_of_hour(hour: int) -> date:
+def _local_date_of_hour(hour: int) -> date:
     return datetime.fromtimestamp(hour * 3600, UTC).astimezone(_ZONE).date()
 
 
@@ -28,7 +28,7 @@ def local_day(at: int) -> date:
     (datetime.date(2025, 12, 31), datetime.date(2026, 1, 1))
 
     """
-    return _day_of_hour(at // 3600)  # since 1970 the zone has stood on whole hours
+    return _local_date_of_hour(at // 3600)  # since 1970 the zone has stood on whole hours
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +138,7 @@ def flaws(policies: Iterable[Policy]) -> list[Flaw]:
     return found
 
 
-def lookback(policies: Iterable[Policy]) -> int:
+def compute_lookback_seconds(policies: Iterable[Policy]) -> int:
     """Return how many seconds of a helper's history any rule of these policies may need."""
     longest = max((max(policy.circle_days, policy.late_days) for policy in policies), default=0)
     return (longest + 2) * DAY + max((policy.burst_seconds for policy in policies), default=0)

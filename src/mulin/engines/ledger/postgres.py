@@ -8,11 +8,11 @@ from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING, Any
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.assemble import ACCOUNT_COLUMNS, ROW_COLUMNS, assemble
-from mulin.engines.ledger.functions import functions
+from mulin.engines.ledger.assemble import ACCOUNT_COLUMNS, ROW_COLUMNS, build_state_from_rows
+from mulin.engines.ledger.functions import build_pg_function_sql
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.schema import guards, tables
+from mulin.engines.ledger.schema import build_create_tables_sql, build_create_triggers_sql
 from mulin.engines.ledger.state import State
 from mulin.engines.ledger.store import Needs
 
@@ -57,7 +57,11 @@ class PostgresStore:
     def create(self) -> None:
         """Create the ledger's tables, append-only triggers and functions."""
         prefix = self._prefix
-        for statement in (*tables("postgresql", prefix), *guards("postgresql", prefix), *functions(prefix)):
+        for statement in (
+            *build_create_tables_sql("postgresql", prefix),
+            *build_create_triggers_sql("postgresql", prefix),
+            *build_pg_function_sql(prefix),
+        ):
             self.connection.execute(statement.encode())
 
     @contextmanager
@@ -87,7 +91,9 @@ class PostgresStore:
         head, columns, *others = json.loads(answer.fetchall()[0][0])
         parts = zip(("rows", "answers", "uses", "services"), others, strict=True)
         accounts = zip(*(column or () for column in columns), strict=True)
-        state = assemble(self.policies, head=head, accounts=accounts, **{name: part or () for name, part in parts})
+        state = build_state_from_rows(
+            self.policies, head=head, accounts=accounts, **{name: part or () for name, part in parts}
+        )
         self._loaded = state
         return state
 

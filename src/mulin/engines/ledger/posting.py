@@ -4,34 +4,34 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from mulin.engines.ledger.administration import administer, settings_basis
-from mulin.engines.ledger.command import Command, checked
-from mulin.engines.ledger.kinds import ACCOUNT_COMMANDS, SECOND_STEPS, TRANSFERS
+from mulin.engines.ledger.administration import apply_account_command, serialize_account_settings
+from mulin.engines.ledger.command import Command, mask_malformed_commands
+from mulin.engines.ledger.kinds import ACCOUNT_COMMANDS, PENDING_RESOLUTIONS, TRANSFERS
 from mulin.engines.ledger.result import Exists, Posted, Refused, Result
-from mulin.engines.ledger.reversing import reversal
+from mulin.engines.ledger.reversing import apply_reversal
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft, State
-from mulin.engines.ledger.transfers import matches, second_step, transfer
+from mulin.engines.ledger.state import LedgerDraft, State
+from mulin.engines.ledger.transfers import apply_transfer, matches_referenced_row, resolve_pending_transfer
 
 
-def _same_content(draft: Draft, command: Command, row: Row) -> bool:
+def _is_same_request(draft: LedgerDraft, command: Command, row: Row) -> bool:
     """Return whether a command asks for what an existing row recorded, ignoring its author and time."""
     if command.kind in ACCOUNT_COMMANDS:
-        return (row.kind, row.src, row.basis) == (command.kind, command.src, settings_basis(command))
+        return (row.kind, row.src, row.basis) == (command.kind, command.src, serialize_account_settings(command))
     if command.kind == "reversal":
         target = None if row.reverses is None else draft.rows.get(row.reverses)
         return (
             target is not None
             and target.key == command.reverses
-            and matches(command, target.dst, target.src, target.minutes)
+            and matches_referenced_row(command, target.dst, target.src, target.minutes)
         )
-    if command.kind in SECOND_STEPS:
+    if command.kind in PENDING_RESOLUTIONS:
         target = None if row.settles is None else draft.rows.get(row.settles)
         return (
             target is not None
-            and row.phase == SECOND_STEPS[command.kind]
+            and row.phase == PENDING_RESOLUTIONS[command.kind]
             and target.key == command.settles
-            and matches(command, row.src, row.dst, row.minutes)
+            and matches_referenced_row(command, row.src, row.dst, row.minutes)
         )
     visit = command.visit.id if command.visit is not None and TRANSFERS[command.kind].evidence else None
     return (
@@ -41,13 +41,13 @@ def _same_content(draft: Draft, command: Command, row: Row) -> bool:
     )
 
 
-def step(draft: Draft, command: Command | None) -> Result:
+def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Result:
     """Apply one command (None if malformed) to a draft ledger; a refusal leaves the draft unchanged."""
     if command is None:
         return Refused("malformed")
     account_command, second, plain = (
         command.kind in ACCOUNT_COMMANDS,
-        command.kind in SECOND_STEPS,
+        command.kind in PENDING_RESOLUTIONS,
         command.kind in TRANSFERS,
     )
     if not (account_command or second or plain or command.kind == "reversal"):
@@ -56,16 +56,16 @@ def step(draft: Draft, command: Command | None) -> Result:
     known = draft.keys.get(command.key)
     if known is not None:
         row = draft.rows[known]
-        return Exists(row) if _same_content(draft, command, row) else Refused("key_reused", f"row={row.number}")
+        return Exists(row) if _is_same_request(draft, command, row) else Refused("key_reused", f"row={row.number}")
     mark = draft.mark()
     if plain:
-        result = transfer(draft, command)
+        result = apply_transfer(draft, command)
     elif second:
-        result = second_step(draft, command)
+        result = resolve_pending_transfer(draft, command)
     elif account_command:
-        result = administer(draft, command)
+        result = apply_account_command(draft, command)
     else:
-        result = reversal(draft, command)
+        result = apply_reversal(draft, command)
     if isinstance(result, Refused):
         draft.roll_back_to(mark)
     return result
@@ -96,17 +96,17 @@ def apply(state: State, command: Command) -> tuple[State, Result]:
     Refused(code='same_account', detail='')
 
     """
-    draft = Draft(state)
-    (result,) = steps(draft, checked([command]))
+    draft = LedgerDraft(state)
+    (result,) = apply_commands_to_draft(draft, mask_malformed_commands([command]))
     return (draft.freeze() if isinstance(result, Posted) else state), result
 
 
-def _chain(draft: Draft, commands: Sequence[Command | None]) -> list[Result]:
+def _apply_linked_commands(draft: LedgerDraft, commands: Sequence[Command | None]) -> list[Result]:
     """Apply a chain of linked commands, either all of them or none."""
     mark = draft.mark()
     results: list[Result] = []
     for position, command in enumerate(commands):
-        result = step(draft, command)
+        result = apply_command_to_draft(draft, command)
         if isinstance(result, Refused):
             draft.roll_back_to(mark)
             others: list[Result] = [Refused("linked", f"position={position}") for _ in commands]
@@ -120,7 +120,9 @@ def _chain(draft: Draft, commands: Sequence[Command | None]) -> list[Result]:
     return results
 
 
-def steps(draft: Draft, commands: Sequence[Command | None], linked: Sequence[tuple[int, int]] = ()) -> Iterator[Result]:
+def apply_commands_to_draft(
+    draft: LedgerDraft, commands: Sequence[Command | None], linked: Sequence[tuple[int, int]] = ()
+) -> Iterator[Result]:
     """Apply commands to a draft as `apply_batch` does, yielding each result once it can no longer be undone."""
     place = 0
     for start, stop in linked:
@@ -131,8 +133,8 @@ def steps(draft: Draft, commands: Sequence[Command | None], linked: Sequence[tup
     # The empty range at the end picks up the unlinked commands after the last chain.
     for start, stop in (*linked, (len(commands), len(commands))):
         for command in commands[place:start]:
-            yield step(draft, command)
-        yield from _chain(draft, commands[start:stop])
+            yield apply_command_to_draft(draft, command)
+        yield from _apply_linked_commands(draft, commands[start:stop])
         place = stop
 
 
@@ -161,6 +163,6 @@ def apply_batch(
         The ranges overlap, are out of order or leave the batch.
 
     """
-    draft = Draft(state)
-    results = list(steps(draft, checked(commands), linked))
+    draft = LedgerDraft(state)
+    results = list(apply_commands_to_draft(draft, mask_malformed_commands(commands), linked))
     return (draft.freeze() if draft.number != state.number else state), results

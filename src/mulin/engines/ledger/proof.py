@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from mulin.canon import link
-from mulin.engines.ledger.merkle import included, inclusion, root
-from mulin.engines.ledger.row import Row, body
+from mulin.canon import compute_chain_hash
+from mulin.engines.ledger.merkle import build_inclusion_proof, compute_merkle_root, is_valid_inclusion_proof
+from mulin.engines.ledger.row import Row, serialize_row_for_hash
 
 
 class Seal(NamedTuple):
@@ -18,7 +18,7 @@ class Seal(NamedTuple):
     root: str
 
 
-class Proven(NamedTuple):
+class ProvenRow(NamedTuple):
     """One journal row with the previous row's hash and its Merkle inclusion proof."""
 
     row: Row
@@ -48,16 +48,16 @@ class HoursProof(NamedTuple):
     since: int
     until: int
     minutes: int
-    rows: tuple[Proven, ...]
+    rows: tuple[ProvenRow, ...]
     seal: Seal
 
 
 def seal(rows: Sequence[Row]) -> Seal:
     """Return a journal's public fingerprint: its row count, last hash and Merkle root."""
-    return Seal(len(rows), rows[-1].hash if rows else "0" * 64, root([row.hash for row in rows]))
+    return Seal(len(rows), rows[-1].hash if rows else "0" * 64, compute_merkle_root([row.hash for row in rows]))
 
 
-def _standing(rows: Iterable[Row]) -> set[int]:
+def _find_effective_earning_rows(rows: Iterable[Row]) -> set[int]:
     """Return the numbers of the earning rows that were posted or settled and not reversed."""
     numbers: set[int] = set()
     held: set[int] = set()
@@ -95,9 +95,9 @@ def certificate(rows: Sequence[Row], person: str, since: int, until: int) -> Hou
 
     """
     hashes = [row.hash for row in rows]
-    standing = _standing(rows)
+    standing = _find_effective_earning_rows(rows)
     proven = [
-        Proven(row, hashes[place - 1] if place else "0" * 64, tuple(inclusion(hashes, place)))
+        ProvenRow(row, hashes[place - 1] if place else "0" * 64, tuple(build_inclusion_proof(hashes, place)))
         for place, row in enumerate(rows)
         if row.number in standing and row.helper == person and since <= (row.began or 0) < until
     ]
@@ -115,8 +115,8 @@ def proves(proof: HoursProof, printed: Seal) -> bool:
             item.row.helper == proof.person
             and item.row.visit is not None
             and proof.since <= (item.row.began or 0) < proof.until
-            and link(item.previous, body(item.row)) == item.row.hash
-            and included(item.row.hash, item.row.number - 1, printed.size, item.path, printed.root)
+            and compute_chain_hash(item.previous, serialize_row_for_hash(item.row)) == item.row.hash
+            and is_valid_inclusion_proof(item.row.hash, item.row.number - 1, printed.size, item.path, printed.root)
             for item in proof.rows
         )
     )

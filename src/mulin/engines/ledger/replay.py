@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.moves import account_after, debts, sides
+from mulin.engines.ledger.moves import adjust_owed_minutes, apply_account_row, compute_balances_after
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft, State
+from mulin.engines.ledger.state import LedgerDraft, State
 
 
-def carry_out(accounts: dict[int, Account], row: Row) -> None:
+def replay_row(accounts: dict[int, Account], row: Row) -> None:
     """Apply one stored journal row to the accounts without checking any rule.
 
     Raises
@@ -21,11 +21,11 @@ def carry_out(accounts: dict[int, Account], row: Row) -> None:
 
     """
     if row.dst is None:
-        accounts[row.src] = account_after(accounts[row.src] if row.kind != "open" else None, row)
+        accounts[row.src] = apply_account_row(accounts[row.src] if row.kind != "open" else None, row)
         return
-    left, right = sides(accounts[row.src], accounts[row.dst], row.phase, row.minutes)
+    left, right = compute_balances_after(accounts[row.src], accounts[row.dst], row.phase, row.minutes)
     if row.phase in {"posted", "settled"}:
-        left, right = debts(row.kind, left, right, row.minutes)
+        left, right = adjust_owed_minutes(row.kind, left, right, row.minutes)
     accounts[row.src], accounts[row.dst] = left, right
 
 
@@ -55,9 +55,9 @@ def replay(rows: Iterable[Row], policies: tuple[Policy, ...] = ()) -> State:
     0
 
     """
-    draft = Draft(State(policies))
+    draft = LedgerDraft(State(policies))
     for row in rows:
-        carry_out(draft.accounts, row)
+        replay_row(draft.accounts, row)
         draft.index_row(row)
         draft.clear_undo_log()
     return draft.freeze()

@@ -4,31 +4,31 @@ from __future__ import annotations
 
 from mulin.engines.ledger.command import Command
 from mulin.engines.ledger.kinds import TRANSFERS
-from mulin.engines.ledger.moves import Group
+from mulin.engines.ledger.moves import CommandRowWriter
 from mulin.engines.ledger.policy import in_force
 from mulin.engines.ledger.result import Posted, Refused, Result
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft, group
-from mulin.engines.ledger.transfers import basis_of, matches, spill
+from mulin.engines.ledger.state import LedgerDraft, iter_command_rows
+from mulin.engines.ledger.transfers import matches_referenced_row, move_surplus_to_pool, serialize_command_evidence
 
 
-def _refusal(draft: Draft, command: Command, row: Row) -> Refused | None:
+def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     kind = TRANSFERS.get(row.kind)
     if "#" in row.key or kind is None or not kind.reversible or row.phase not in {"posted", "settled"}:
         return Refused("not_reversible")
     if row.number in draft.reversed_by:
         return Refused("reversed", f"row={draft.reversed_by[row.number]}")
-    if not matches(command, row.dst, row.src, row.minutes):
+    if not matches_referenced_row(command, row.dst, row.src, row.minutes):
         return Refused("differs")
     if command.approved_by in {"", command.made_by}:
         return Refused("not_approved")
-    members = group(draft.rows, row.first)
+    members = iter_command_rows(draft.rows, row.first)
     if any(account not in draft.accounts for member in members for account in (member.src, member.dst)):
         return Refused("no_transfer")  # it was not there yet when the locks were taken
     return None
 
 
-def _undo(group: Group, row: Row) -> Refused | None:
+def _reverse_row(group: CommandRowWriter, row: Row) -> Refused | None:
     """Move one row's minutes back; the debt account lends any minutes the payer no longer has."""
     draft = group.draft
     payer, receiver, minutes = row.dst or 0, row.src, row.minutes
@@ -40,22 +40,22 @@ def _undo(group: Group, row: Row) -> Refused | None:
             return Refused("no_account", "kind=debt")
         group.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
     group.write_transfer_row("reversal", payer, receiver, minutes, main=main, reverses=row.number)
-    return spill(group, receiver, minutes, None) if main else None
+    return move_surplus_to_pool(group, receiver, minutes, None) if main else None
 
 
-def reversal(draft: Draft, command: Command) -> Result:
+def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
     """Reverse a transfer and every row written with it, last row first."""
     number = draft.keys.get(command.reverses or "")
     if number is None:
         return Refused("no_transfer")
     row = draft.rows[number]
-    refused = _refusal(draft, command, row)
+    refused = _validate_reversal(draft, command, row)
     if refused:
         return refused
     policy = in_force(draft.policies, command.at)
-    made = Group(draft, command, None if policy is None else policy.id, basis_of(command))
-    for member in reversed([*group(draft.rows, row.first)]):
-        refused = _undo(made, member)
+    made = CommandRowWriter(draft, command, None if policy is None else policy.id, serialize_command_evidence(command))
+    for member in reversed([*iter_command_rows(draft.rows, row.first)]):
+        refused = _reverse_row(made, member)
         if refused:
             return refused
     return Posted(tuple(made.rows))

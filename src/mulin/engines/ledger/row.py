@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from mulin.canon import dumps
+from mulin.canon import to_canonical_json
 
 
 class Row(NamedTuple):
@@ -46,7 +46,7 @@ class Row(NamedTuple):
     basis : str
         Canonical JSON of the evidence.
     hash : str
-        Link to the row before (SHA-256 over the previous hash and `body`).
+        Link to the row before (SHA-256 over the previous hash and `serialize_row_for_hash`).
 
     """
 
@@ -82,6 +82,6 @@ class Row(NamedTuple):
 FIELDS: tuple[str, ...] = Row._fields
 
 
-def body(row: Sequence[Any]) -> str:
+def serialize_row_for_hash(row: Sequence[Any]) -> str:
     """Return the canonical text of a journal row without its hash, which is the text that is hashed."""
-    return dumps(row[:-1])
+    return to_canonical_json(row[:-1])

@@ -47,7 +47,7 @@ _RULES = (
     "CHECK ((kind = 'reversal') = (reverses IS NOT NULL))",
 )
 # Unique where there is one: most rows have none, and an index of empties costs as much as any other.
-_ONCE = (("reverses", "reverses"), ("settles", "settles"), ("visit", "visit, turn"))
+_PARTIAL_UNIQUE_INDEXES = (("reverses", "reverses"), ("settles", "settles"), ("visit", "visit, turn"))
 _ACCOUNT = """CREATE TABLE {p}_account (
  id {big} PRIMARY KEY, kind {text} NOT NULL, owner {text} NOT NULL, floor {big}, ceiling {big}, pool {big},
  status {text} NOT NULL CHECK (status IN ('open', 'frozen', 'closed')), seq {big} NOT NULL, posted {big} NOT NULL,
@@ -65,7 +65,7 @@ _SQLITE_GUARDS = {
 }
 
 
-def tables(dialect: str, prefix: str = "ledger") -> list[str]:
+def build_create_tables_sql(dialect: str, prefix: str = "ledger") -> list[str]:
     """Return the SQL statements that create the tables `<prefix>_account`, `_row` and `_head`.
 
     Parameters
@@ -77,7 +77,7 @@ def tables(dialect: str, prefix: str = "ledger") -> list[str]:
 
     Examples
     --------
-    >>> len(tables("sqlite"))
+    >>> len(build_create_tables_sql("sqlite"))
     9
 
     """
@@ -94,7 +94,7 @@ def tables(dialect: str, prefix: str = "ledger") -> list[str]:
         f"CREATE TABLE {prefix}_row ({', '.join((*columns, *_RULES))})",
         *(
             f"CREATE UNIQUE INDEX {prefix}_row_{name} ON {prefix}_row ({columns}) WHERE {name} IS NOT NULL"
-            for name, columns in _ONCE
+            for name, columns in _PARTIAL_UNIQUE_INDEXES
         ),
         f"CREATE INDEX {prefix}_row_helper ON {prefix}_row (helper, began) WHERE helper IS NOT NULL",
         f"CREATE INDEX {prefix}_row_first ON {prefix}_row (first) WHERE first <> number",
@@ -103,7 +103,7 @@ def tables(dialect: str, prefix: str = "ledger") -> list[str]:
     ]
 
 
-def guards(dialect: str, prefix: str = "ledger") -> list[str]:
+def build_create_triggers_sql(dialect: str, prefix: str = "ledger") -> list[str]:
     """Return the SQL statements that (re)install the triggers which make the journal append-only."""
     if dialect == "sqlite":
         return [
@@ -126,7 +126,7 @@ def guards(dialect: str, prefix: str = "ledger") -> list[str]:
     return made
 
 
-def unguard(dialect: str, prefix: str = "ledger") -> list[str]:
+def build_drop_triggers_sql(dialect: str, prefix: str = "ledger") -> list[str]:
     """Return the SQL statements that drop the append-only triggers, to rebuild tables or flush a test database."""
     if dialect == "sqlite":
         return [f"DROP TRIGGER IF EXISTS {prefix}_{name}" for name in _SQLITE_GUARDS]

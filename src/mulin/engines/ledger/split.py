@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 
-def _largest_remainder(total: int, weights: Sequence[int]) -> list[int]:
+def _split_by_largest_remainder(total: int, weights: Sequence[int]) -> list[int]:
     whole = sum(weights)
     if whole == 0:
         return [0] * len(weights)
@@ -16,7 +16,7 @@ def _largest_remainder(total: int, weights: Sequence[int]) -> list[int]:
     return parts
 
 
-def _equal(total: int, claims: Sequence[int]) -> list[int]:
+def _split_equally(total: int, claims: Sequence[int]) -> list[int]:
     low, high = 0, max(claims)
     while low < high:  # highest level that can be given to all who ask for it
         level = (low + high + 1) // 2
@@ -64,4 +64,4 @@ def pool_split(total: int, claims: Sequence[int], rule: str = "proportional") ->
         raise ValueError(f"unknown rule {rule}")
     if total >= sum(claims):
         return list(claims)
-    return _largest_remainder(total, claims) if rule == "proportional" else _equal(total, claims)
+    return _split_by_largest_remainder(total, claims) if rule == "proportional" else _split_equally(total, claims)

@@ -9,10 +9,10 @@ from contextlib import contextmanager
 from typing import Any
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.assemble import ACCOUNT_COLUMNS, ROW_COLUMNS, assemble, dead
+from mulin.engines.ledger.assemble import ACCOUNT_COLUMNS, ROW_COLUMNS, build_cancelled_row_sql, build_state_from_rows
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import FIELDS, Row
-from mulin.engines.ledger.schema import guards, tables
+from mulin.engines.ledger.schema import build_create_tables_sql, build_create_triggers_sql
 from mulin.engines.ledger.state import State
 from mulin.engines.ledger.store import Needs, TornError
 
@@ -52,10 +52,10 @@ class SqliteStore:
             "roles": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
             "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {named} AND pool IS NOT NULL",  # noqa: S608
             "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {named} ORDER BY id",  # noqa: S608
-            "uses": f"SELECT t.visit, t.turn, NOT {dead(prefix)} FROM {row} t WHERE t.visit IN {named} "  # noqa: S608
+            "uses": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t WHERE t.visit IN {named} "  # noqa: S608
             "ORDER BY t.visit, t.turn",
             "services": "SELECT t.helper, t.number, t.served, t.began, t.ended, t.minutes, t.at "  # noqa: S608
-            f"FROM {row} t WHERE t.helper IN {named} AND t.began >= ? AND NOT {dead(prefix)} ORDER BY t.number",
+            f"FROM {row} t WHERE t.helper IN {named} AND t.began >= ? AND NOT {build_cancelled_row_sql(prefix)} ORDER BY t.number",
             "insert": f"INSERT INTO {row} ({ROW_COLUMNS}) VALUES ({', '.join('?' * len(FIELDS))})",  # noqa: S608
             "account": f"INSERT INTO {account} ({ACCOUNT_COLUMNS}) VALUES ({', '.join('?' * 12)}) "  # noqa: S608
             "ON CONFLICT (id) DO UPDATE SET floor = excluded.floor, ceiling = excluded.ceiling, pool = excluded.pool, "
@@ -70,7 +70,10 @@ class SqliteStore:
 
     def create(self) -> None:
         """Create the ledger's tables and append-only triggers."""
-        for statement in (*tables("sqlite", self._prefix), *guards("sqlite", self._prefix)):
+        for statement in (
+            *build_create_tables_sql("sqlite", self._prefix),
+            *build_create_triggers_sql("sqlite", self._prefix),
+        ):
             self.connection.execute(statement)
 
     @contextmanager
@@ -100,7 +103,7 @@ class SqliteStore:
             ids |= {account for (account,) in self._run_named_query("roles")}
         ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(ids)))}
         helpers = json.dumps(wanted.helpers)
-        return assemble(
+        return build_state_from_rows(
             self.policies,
             head=self._run_named_query("head")[0],
             accounts=self._run_named_query("accounts", json.dumps(sorted(ids))),

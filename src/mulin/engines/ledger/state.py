@@ -6,13 +6,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from mulin.canon import GENESIS, link, write
+from mulin.canon import GENESIS, compute_chain_hash, encode_json_unchecked
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
 
 
-class Service(NamedTuple):
+class CreditedService(NamedTuple):
     """A helper's service that has earned minutes and has not been reversed or voided."""
 
     number: int
@@ -23,7 +23,7 @@ class Service(NamedTuple):
     at: int
 
 
-class Use(NamedTuple):
+class VisitUsage(NamedTuple):
     """The number of times a visit has been posted, and whether its latest row is still in effect."""
 
     turn: int
@@ -59,8 +59,8 @@ class State:
     keys: Mapping[str, int] = field(default_factory=dict)
     reversed_by: Mapping[int, int] = field(default_factory=dict)
     settled_by: Mapping[int, int] = field(default_factory=dict)
-    visits: Mapping[str, Use] = field(default_factory=dict)
-    services: Mapping[str, tuple[Service, ...]] = field(default_factory=dict)
+    visits: Mapping[str, VisitUsage] = field(default_factory=dict)
+    services: Mapping[str, tuple[CreditedService, ...]] = field(default_factory=dict)
     number: int = 0
     head: str = GENESIS
 
@@ -81,7 +81,7 @@ def head(state: State) -> bytes:
     return bytes.fromhex(state.head)
 
 
-def group(rows: Mapping[int, Row], first: int) -> Iterator[Row]:
+def iter_command_rows(rows: Mapping[int, Row], first: int) -> Iterator[Row]:
     """Iterate over the consecutive journal rows written for one command, starting at row `first`."""
     number = first
     while number in rows and rows[number].first == first:
@@ -92,7 +92,7 @@ def group(rows: Mapping[int, Row], first: int) -> Iterator[Row]:
 _ABSENT: Any = object()
 
 
-class Draft:
+class LedgerDraft:
     """A mutable copy of a ledger state, with an undo log so that a refused command leaves no trace."""
 
     def __init__(self, state: State) -> None:
@@ -159,8 +159,8 @@ class Draft:
 
     def append(self, values: tuple[Any, ...]) -> Row:
         """Hash a new row onto the journal's chain and add it to the draft's indexes."""
-        text = write(values)  # `well_formed` has looked at them
-        row = Row._make((*values, link(self.head, text)))
+        text = encode_json_unchecked(values)  # `well_formed` has looked at them
+        row = Row._make((*values, compute_chain_hash(self.head, text)))
         self.index_row(row)
         self.texts[row.number] = text
         return row
@@ -178,8 +178,8 @@ class Draft:
             if row.phase != "settled":
                 self._release_visit(self.rows[row.settles])
         if row.visit is not None:
-            self.set_with_undo(self.visits, row.visit, Use(row.turn or 1, live=True))
-            service = Service(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
+            self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, live=True))
+            service = CreditedService(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
             self.set_with_undo(self.services, row.helper, (*self.services.get(row.helper or "", ()), service))
 
     def _release_visit(self, row: Row) -> None:
@@ -189,7 +189,7 @@ class Draft:
             return
         use = self.visits.get(origin.visit)
         if use is not None and use.turn == origin.turn:
-            self.set_with_undo(self.visits, origin.visit, Use(use.turn, live=False))
+            self.set_with_undo(self.visits, origin.visit, VisitUsage(use.turn, live=False))
         helper = origin.helper or ""
         if helper in self.services:
             standing = tuple(service for service in self.services[helper] if service.number != origin.number)

@@ -10,7 +10,7 @@ from mulin.engines.ledger.policy import DAY, Policy
 from mulin.engines.ledger.row import Row
 
 
-class Line(NamedTuple):
+class StatementLine(NamedTuple):
     """One line of an account statement; minutes are signed and `balance` is the balance afterwards."""
 
     number: int
@@ -40,7 +40,7 @@ class Statement(NamedTuple):
 
     account: int
     as_of: int
-    lines: tuple[Line, ...]
+    lines: tuple[StatementLine, ...]
     balance: int
     held_out: int
     held_in: int
@@ -55,7 +55,7 @@ def statement(rows: Iterable[Row], account: int, as_of: int) -> Statement:
     0
 
     """
-    lines: list[Line] = []
+    lines: list[StatementLine] = []
     balance = held_out = held_in = 0
     for row in rows:
         if account not in {row.src, row.dst} or row.at > as_of:
@@ -68,7 +68,7 @@ def statement(rows: Iterable[Row], account: int, as_of: int) -> Statement:
         moved = row.phase in {"posted", "settled"}
         balance += sign * row.minutes if moved else 0
         other = row.dst if outward else row.src
-        lines.append(Line(row.number, row.at, row.kind, row.phase, other, sign * row.minutes, after or 0))
+        lines.append(StatementLine(row.number, row.at, row.kind, row.phase, other, sign * row.minutes, after or 0))
     return Statement(account, as_of, tuple(lines), balance, held_out, held_in)
 
 

@@ -7,14 +7,14 @@ from contextlib import AbstractContextManager
 from typing import NamedTuple, Protocol
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.command import Command, checked
-from mulin.engines.ledger.policy import Policy, lookback
-from mulin.engines.ledger.posting import steps
+from mulin.engines.ledger.command import Command, mask_malformed_commands
+from mulin.engines.ledger.policy import Policy, compute_lookback_seconds
+from mulin.engines.ledger.posting import apply_commands_to_draft
 from mulin.engines.ledger.result import Result
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft, State
+from mulin.engines.ledger.state import LedgerDraft, State
 
-PART = 200  # rows a database is given to write while the next ones are computed
+FLUSH_BATCH_ROWS = 200  # rows a database is given to write while the next ones are computed
 
 
 class Needs(NamedTuple):
@@ -75,7 +75,7 @@ def needs(commands: Iterable[Command | None], policies: tuple[Policy, ...]) -> N
         tuple(sorted(keys)),
         tuple(sorted(visits)),
         tuple(sorted(helpers)),
-        since - lookback(policies) if helpers else 0,
+        since - compute_lookback_seconds(policies) if helpers else 0,
         roles,
     )
 
@@ -140,16 +140,16 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
         transaction of its own.
 
     """
-    sound = checked(commands)
+    sound = mask_malformed_commands(commands)
     with store.transaction():
-        draft = Draft(store.load_locked(needs(sound, store.policies)))
+        draft = LedgerDraft(store.load_locked(needs(sound, store.policies)))
         before = written = draft.number
         results = []
-        for result in steps(draft, sound, linked):
+        for result in apply_commands_to_draft(draft, sound, linked):
             results.append(result)
-            if draft.number > written + PART:  # the last part is left for the accounts to go with
-                store.flush(draft.list_rows_between(written, written + PART), (), draft.texts)
-                written += PART
+            if draft.number > written + FLUSH_BATCH_ROWS:  # the last part is left for the accounts to go with
+                store.flush(draft.list_rows_between(written, written + FLUSH_BATCH_ROWS), (), draft.texts)
+                written += FLUSH_BATCH_ROWS
         if draft.number > written:
             journal = draft.list_rows_between(before, draft.number)
             touched = {row.src for row in journal} | {row.dst for row in journal if row.dst is not None}

@@ -5,31 +5,31 @@ from __future__ import annotations
 import functools
 import json
 
-from mulin.canon import write
+from mulin.canon import encode_json_unchecked
 from mulin.engines.ledger import minting
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.command import Command, Visit
-from mulin.engines.ledger.kinds import CREDITS_WITH_SURPLUS, SECOND_STEPS, TRANSFERS, Kind
-from mulin.engines.ledger.moves import Group
+from mulin.engines.ledger.kinds import CREDITS_WITH_SURPLUS, PENDING_RESOLUTIONS, TRANSFERS, TransferKind
+from mulin.engines.ledger.moves import CommandRowWriter
 from mulin.engines.ledger.policy import DAY, Policy, in_force
 from mulin.engines.ledger.result import Posted, Refused, Result
 from mulin.engines.ledger.row import Row
-from mulin.engines.ledger.state import Draft
+from mulin.engines.ledger.state import LedgerDraft
 
 
-def basis_of(command: Command) -> str:
+def serialize_command_evidence(command: Command) -> str:
     """Return the canonical JSON of the evidence in a command."""
-    return _basis(command.visit, command.relation, command.age, command.reason or None)
+    return _serialize_evidence(command.visit, command.relation, command.age, command.reason or None)
 
 
 @functools.lru_cache(maxsize=256)  # most say nothing, or the same as the one before
-def _basis(visit: Visit | None, relation: str | None, age: int | None, reason: str | None) -> str:
+def _serialize_evidence(visit: Visit | None, relation: str | None, age: int | None, reason: str | None) -> str:
     parts = {"visit": visit and visit._asdict(), "relation": relation, "age": age, "reason": reason}
     evidence = {name: part for name, part in parts.items() if part is not None}
-    return write(evidence) if evidence else ""
+    return encode_json_unchecked(evidence) if evidence else ""
 
 
-def spill(group: Group, account: int, minutes: int, store_cap: int | None) -> Refused | None:
+def move_surplus_to_pool(group: CommandRowWriter, account: int, minutes: int, store_cap: int | None) -> Refused | None:
     """Move any balance above the store cap or the ceiling to the account's pool, at most `minutes`."""
     draft = group.draft
     holder = draft.accounts[account]
@@ -51,7 +51,7 @@ def spill(group: Group, account: int, minutes: int, store_cap: int | None) -> Re
     return None
 
 
-def _accounts(command: Command, kind: Kind, src: Account, dst: Account) -> Refused | None:
+def _validate_transfer_accounts(command: Command, kind: TransferKind, src: Account, dst: Account) -> Refused | None:
     if src.kind not in kind.src or dst.kind not in kind.dst or (command.kind == "clear" and src.kind == dst.kind):
         return Refused("wrong_accounts", f"src={src.kind} dst={dst.kind}")
     for account in (src, dst):
@@ -64,19 +64,19 @@ def _accounts(command: Command, kind: Kind, src: Account, dst: Account) -> Refus
     return None
 
 
-def _capped(minutes: int, cap: int) -> Refused | None:
+def _validate_against_cap(minutes: int, cap: int) -> Refused | None:
     if cap <= 0:
         return Refused("not_allowed")
     return Refused("over_cap", f"cap={cap}") if minutes > cap else None
 
 
-def _owes(command: Command, debtor: Account) -> Refused | None:
+def _validate_debt_payment(command: Command, debtor: Account) -> Refused | None:
     if command.pending is not None:
         return Refused("not_allowed")
     return Refused("not_owed", f"owed={debtor.owed}") if command.minutes > debtor.owed else None
 
 
-def _particular(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
+def _validate_kind_specific_rules(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
     """Check the rules that apply to only one kind of transfer, such as the minimum age for redeeming."""
     refused = None
     match command.kind:
@@ -87,17 +87,17 @@ def _particular(command: Command, policy: Policy, src: Account, dst: Account) ->
         case "lapse" if policy.expiry_days is None:
             refused = Refused("not_allowed")
         case "issue":
-            refused = _capped(command.minutes, policy.issue_cap)
+            refused = _validate_against_cap(command.minutes, policy.issue_cap)
         case "carry":
-            refused = Refused("not_new") if dst.seq != 1 else _capped(command.minutes, policy.carry_cap)
+            refused = Refused("not_new") if dst.seq != 1 else _validate_against_cap(command.minutes, policy.carry_cap)
         case "repay":
-            refused = _owes(command, src)
+            refused = _validate_debt_payment(command, src)
         case "writeoff":
-            refused = _owes(command, dst)
+            refused = _validate_debt_payment(command, dst)
     return refused
 
 
-def _bounds(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
+def _validate_balance_limits(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
     if src.room is not None and command.minutes > src.room:
         return Refused("floor", f"account={src.id} room={max(0, src.room)}")
     if command.kind in {"writeoff", "join"} or (command.kind in CREDITS_WITH_SURPLUS and dst.pool is not None):
@@ -111,7 +111,7 @@ def _bounds(command: Command, policy: Policy, src: Account, dst: Account) -> Ref
     return None
 
 
-def _formal(command: Command, kind: Kind, policy: Policy) -> Refused | None:
+def _validate_policy_and_approval(command: Command, kind: TransferKind, policy: Policy) -> Refused | None:
     if command.policy is not None and command.policy != policy.id:
         return Refused("policy_differs", f"policy={policy.id}")
     if kind.approval and command.approved_by in {"", command.made_by}:
@@ -121,7 +121,7 @@ def _formal(command: Command, kind: Kind, policy: Policy) -> Refused | None:
     return None
 
 
-def transfer(draft: Draft, command: Command) -> Result:
+def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
     """Validate one transfer, then post it or reserve its minutes."""
     kind = TRANSFERS[command.kind]
     if command.src == command.dst:
@@ -132,20 +132,20 @@ def transfer(draft: Draft, command: Command) -> Result:
     # A visit is judged by the policy in force on the day of the service, not on the day it is posted.
     policy = in_force(draft.policies, command.visit.checkin if kind.evidence and command.visit else command.at)
     if policy is None:
-        return _accounts(command, kind, src, dst) or Refused("no_policy")
+        return _validate_transfer_accounts(command, kind, src, dst) or Refused("no_policy")
     return (
-        _accounts(command, kind, src, dst)
-        or _formal(command, kind, policy)
-        or (minting.refusal(draft, command, policy, src, dst) if kind.evidence else None)
-        or _particular(command, policy, src, dst)
-        or _bounds(command, policy, src, dst)
-        or _write(draft, command, policy, src)
+        _validate_transfer_accounts(command, kind, src, dst)
+        or _validate_policy_and_approval(command, kind, policy)
+        or (minting.validate_earning_visit(draft, command, policy, src, dst) if kind.evidence else None)
+        or _validate_kind_specific_rules(command, policy, src, dst)
+        or _validate_balance_limits(command, policy, src, dst)
+        or _write_transfer_rows(draft, command, policy, src)
     )
 
 
-def _write(draft: Draft, command: Command, policy: Policy, src: Account) -> Result:
-    group = Group(draft, command, policy.id, basis_of(command))
-    review = minting.review(draft, command, policy) if command.kind == "earn" else None
+def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
+    group = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
+    review = minting.find_review_reason(draft, command, policy) if command.kind == "earn" else None
     until = command.pending
     if review:
         # An earning under review is held, not posted, until someone else settles it or the review period ends.
@@ -161,7 +161,7 @@ def _write(draft: Draft, command: Command, policy: Policy, src: Account) -> Resu
     if command.kind == "writeoff":
         group.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
     if phase == "posted" and command.kind in CREDITS_WITH_SURPLUS:
-        refused = spill(group, command.dst, command.minutes, policy.store_cap)
+        refused = move_surplus_to_pool(group, command.dst, command.minutes, policy.store_cap)
         if refused:
             return refused
     soft = policy.soft_floor
@@ -169,7 +169,7 @@ def _write(draft: Draft, command: Command, policy: Policy, src: Account) -> Resu
     return Posted(tuple(group.rows), ("soft_floor",) if low else (), review)
 
 
-def matches(command: Command, src: int | None, dst: int | None, minutes: int) -> bool:
+def matches_referenced_row(command: Command, src: int | None, dst: int | None, minutes: int) -> bool:
     """Return whether a command's accounts and minutes agree with the row it refers to; 0 matches anything."""
     return command.src in {0, src} and command.dst in {0, dst} and command.minutes in {0, minutes}
 
@@ -183,13 +183,13 @@ def _may_settle(command: Command, row: Row) -> bool:
     return command.approved_by not in involved | {evidence.get("confirmer"), evidence.get("recorder")}
 
 
-def _not_now(draft: Draft, command: Command, row: Row) -> Refused | None:
+def _validate_pending_resolution(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     """Return why a pending transfer cannot be settled, voided or expired now, or None if it can."""
     if row.src not in draft.accounts or row.dst not in draft.accounts:
         return Refused("no_transfer")  # it was not there yet when the locks were taken
     if row.number in draft.settled_by:
         return Refused("settled", f"row={draft.settled_by[row.number]}")
-    if not matches(command, row.src, row.dst, row.minutes):
+    if not matches_referenced_row(command, row.src, row.dst, row.minutes):
         return Refused("differs")
     lapsed = command.at >= (row.until or 0)
     if command.kind in {"settle", "expire"} and lapsed == (command.kind == "settle"):
@@ -199,7 +199,7 @@ def _not_now(draft: Draft, command: Command, row: Row) -> Refused | None:
     return None
 
 
-def second_step(draft: Draft, command: Command) -> Result:
+def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:
     """Settle, void or expire a pending transfer."""
     number = draft.keys.get(command.settles or "")
     if number is None:
@@ -207,15 +207,15 @@ def second_step(draft: Draft, command: Command) -> Result:
     row = draft.rows[number]
     if row.phase != "held" or row.dst is None:
         return Refused("not_pending")
-    refused = _not_now(draft, command, row)
+    refused = _validate_pending_resolution(draft, command, row)
     if refused:
         return refused
-    group = Group(draft, command, row.policy, basis_of(command))
-    phase = SECOND_STEPS[command.kind]
+    group = CommandRowWriter(draft, command, row.policy, serialize_command_evidence(command))
+    phase = PENDING_RESOLUTIONS[command.kind]
     group.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
     if phase == "settled" and row.kind in CREDITS_WITH_SURPLUS:
         policy = next((policy for policy in draft.policies if policy.id == row.policy), None)
-        refused = spill(group, row.dst, row.minutes, None if policy is None else policy.store_cap)
+        refused = move_surplus_to_pool(group, row.dst, row.minutes, None if policy is None else policy.store_cap)
         if refused:
             return refused
     return Posted(tuple(group.rows))

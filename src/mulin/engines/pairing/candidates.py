@@ -143,12 +143,14 @@ class Candidates:
         return [name for place, name in enumerate(self.problem.households) if place not in there]
 
 
-def refusal(helper: Helper, household: Household, walk: int, weights: Weights, *, banned: bool) -> str | None:
+def find_broken_pairing_rule(
+    helper: Helper, household: Household, walk: int, weights: Weights, *, banned: bool
+) -> str | None:
     """Return the code of the first hard rule that forbids pairing a helper with a household, or None.
 
     Examples
     --------
-    >>> refusal(Helper("h", 0), Household("a", 0, only_sex="f"), 60, Weights(), banned=False)
+    >>> find_broken_pairing_rule(Helper("h", 0), Household("a", 0, only_sex="f"), 60, Weights(), banned=False)
     'sex'
 
     """
@@ -165,12 +167,12 @@ def refusal(helper: Helper, household: Household, walk: int, weights: Weights, *
     return None
 
 
-def edge_cost(helper: Helper, household: Household, walk: int, weights: Weights) -> int:
+def compute_pair_cost(helper: Helper, household: Household, walk: int, weights: Weights) -> int:
     """Return a pair's cost in seconds: the walk, plus missing skills and dialect, less a continuity bonus.
 
     Examples
     --------
-    >>> edge_cost(Helper("h", 0), Household("a", 0, needs=frozenset({"bath"}), helper="h"), 240, Weights())
+    >>> compute_pair_cost(Helper("h", 0), Household("a", 0, needs=frozenset({"bath"}), helper="h"), 240, Weights())
     -60
 
     """
@@ -183,7 +185,7 @@ def edge_cost(helper: Helper, household: Household, walk: int, weights: Weights)
     )
 
 
-def _unfit(helper: Helper, day: date) -> str | None:
+def _find_helper_exclusion(helper: Helper, day: date) -> str | None:
     if not helper.active:
         return "inactive"
     if helper.trained_until is None or helper.trained_until < day:
@@ -191,7 +193,7 @@ def _unfit(helper: Helper, day: date) -> str | None:
     return "no_capacity" if helper.capacity <= 0 else None
 
 
-def _unready(household: Household, day: date) -> str | None:
+def _find_household_exclusion(household: Household, day: date) -> str | None:
     if not household.consent:
         return "no_consent"
     lapsed = household.assessed_until is not None and household.assessed_until < day
@@ -232,10 +234,10 @@ def candidates(
 
     """
     weights = weights or Weights()
-    refused = [Refusal(code, helper=one.id) for one in helpers if (code := _unfit(one, day))]
-    refused += [Refusal(code, household=one.id) for one in households if (code := _unready(one, day))]
-    fit = [one for one in helpers if _unfit(one, day) is None]
-    ready = [one for one in households if _unready(one, day) is None]
+    refused = [Refusal(code, helper=one.id) for one in helpers if (code := _find_helper_exclusion(one, day))]
+    refused += [Refusal(code, household=one.id) for one in households if (code := _find_household_exclusion(one, day))]
+    fit = [one for one in helpers if _find_helper_exclusion(one, day) is None]
+    ready = [one for one in households if _find_household_exclusion(one, day) is None]
     edges: list[tuple[int, int, int, bool]] = []
     counts: dict[str, Counter[str]] = {}
     nodes = np.array([one.node for one in fit], np.int64)
@@ -247,11 +249,13 @@ def candidates(
         allowed: list[tuple[bool, int, int]] = []  # the helper of today sorts first, then the cheapest
         for col, away in zip(near, seconds[near].tolist(), strict=True):
             helper = fit[col]
-            code = refusal(helper, household, away, weights, banned=(helper.id, household.id) in bans)
+            code = find_broken_pairing_rule(helper, household, away, weights, banned=(helper.id, household.id) in bans)
             if code:
                 counts[household.id][code] += 1
             else:
-                allowed.append((helper.id != household.helper, edge_cost(helper, household, away, weights), col))
+                allowed.append(
+                    (helper.id != household.helper, compute_pair_cost(helper, household, away, weights), col)
+                )
         allowed.sort()
         counts[household.id]["beyond_nearest"] = max(0, len(allowed) - k)
         edges += sorted([(row, col, cost, not other) for other, cost, col in allowed[:k]])

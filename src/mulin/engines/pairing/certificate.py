@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from mulin.engines.pairing.problem import CLASSES, Ints, Plan, Problem, effective_cost
+from mulin.engines.pairing.problem import RISK_CLASSES, Ints, Plan, Problem, compute_effective_costs
 
 
 @dataclass(frozen=True)
@@ -48,20 +48,20 @@ class Certificate:
         return self.feasible and self.gap == 0
 
 
-def _loads(problem: Problem, plan: Plan) -> tuple[Ints, Ints]:
+def _count_pairs_per_party(problem: Problem, plan: Plan) -> tuple[Ints, Ints]:
     household = np.bincount(problem.rows[plan.edges], minlength=len(problem.households)).astype(np.int64)
     helper = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers)).astype(np.int64)
     return household, helper
 
 
-def _unmet_costs(problem: Problem) -> tuple[Ints, Ints]:
+def _compute_unmet_penalties(problem: Problem) -> tuple[Ints, Ints]:
     """Return each household's penalty for missing one of several helpers, and for having no helper at all."""
     base = problem.risk * problem.unmet
     several = problem.wanted is not None and bool((problem.demand > 1).any())
-    return base, base + (CLASSES * problem.unmet if several else 0)
+    return base, base + (RISK_CLASSES * problem.unmet if several else 0)
 
 
-def dual_bound(problem: Problem, plan: Plan) -> int:
+def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     """Return the lower bound given by the plan's prices as a solution of the dual linear programme.
 
     For any prices u (households) and p (helpers) the cost of every plan is at least::
@@ -70,8 +70,8 @@ def dual_bound(problem: Problem, plan: Plan) -> int:
     """
     problem = problem.without(plan.left)
     u, p = plan.household_price, plan.helper_price
-    cost = effective_cost(problem, plan.stability)
-    base, last = _unmet_costs(problem)
+    cost = compute_effective_costs(problem, plan.stability)
+    base, last = _compute_unmet_penalties(problem)
     wants = problem.demand > 0
     left_out = np.maximum(0, u - base) * np.maximum(problem.demand - 1, 0) + np.maximum(0, u - last) * wants
     total = int((problem.demand * u - left_out).sum())
@@ -103,7 +103,7 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=("an edge is not there",))
     if len(np.unique(edges)) != len(edges):
         problems.append("an edge is used twice")
-    served, load = _loads(problem, plan)
+    served, load = _count_pairs_per_party(problem, plan)
     problems += [
         f"helper {problem.helpers[place]} above capacity" for place in np.flatnonzero(load > problem.capacity).tolist()
     ]
@@ -114,8 +114,8 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
     if problems:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=tuple(problems))
     steps = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
-    cost = int(effective_cost(problem, plan.stability)[edges].sum() + steps[load].sum())
-    base, last = _unmet_costs(problem)
+    cost = int(compute_effective_costs(problem, plan.stability)[edges].sum() + steps[load].sum())
+    base, last = _compute_unmet_penalties(problem)
     missing = problem.demand - served
     nobody = (served == 0) & (problem.demand > 0)
     out = int((base * (missing - nobody) + last * nobody).sum())
@@ -124,6 +124,8 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
             int(((problem.risk == risk) & (served > 0)).sum()),
             int(((problem.risk == risk) & (problem.demand > 0)).sum()),
         )
-        for risk in range(CLASSES, 0, -1)
+        for risk in range(RISK_CLASSES, 0, -1)
     }
-    return Certificate(feasible=True, cost=cost, objective=cost + out, bound=dual_bound(problem, plan), cover=cover)
+    return Certificate(
+        feasible=True, cost=cost, objective=cost + out, bound=compute_dual_bound(problem, plan), cover=cover
+    )

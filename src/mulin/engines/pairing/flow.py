@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections import deque
 
 
-class Flow:
+class MinCostFlow:
     """A minimum-cost flow network, filled one unit at a time along the cheapest path.
 
     Examples
     --------
-    >>> net = Flow(3)
+    >>> net = MinCostFlow(3)
     >>> arc = net.arc(0, 1, 2, 5)
     >>> _ = net.arc(1, 2, 1, 0), net.arc(1, 2, 1, 7)
     >>> net.send(0, 2, 9), net.used(arc)

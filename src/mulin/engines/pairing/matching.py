@@ -5,11 +5,11 @@ from __future__ import annotations
 import numpy as np
 import scipy
 
-from mulin.engines.pairing.prices import Links, prices
+from mulin.engines.pairing.prices import EdgeArrays, compute_dual_prices
 from mulin.engines.pairing.problem import Ints, Problem
 
 
-def _match(problem: Problem, cost: Ints) -> Ints:
+def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
     """Return the best pairs, matching each household to a helper's slot or to a column meaning "unserved".
 
     Fewer edges do not help: on 50,000 helpers and 20,000 households the 14 nearest edges of each household took
@@ -50,8 +50,8 @@ def solve_matching(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
 
     """
     used = np.zeros(len(problem.rows), bool)
-    used[_match(problem, cost)] = True
-    found = prices(problem, Links(problem.rows, problem.cols, cost, used))
+    used[_match_households_to_slots(problem, cost)] = True
+    found = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
     if found is None:
         raise ArithmeticError("the matching is not optimal")
     return np.flatnonzero(used).astype(np.int64), *found

@@ -10,33 +10,33 @@ from typing import NamedTuple
 
 import numpy as np
 
-from mulin.engines.pairing.problem import CLASSES, Flags, Ints, Problem
+from mulin.engines.pairing.problem import RISK_CLASSES, Flags, Ints, Problem
 
 FAR = np.int64(2**62)
 
 
-def _next_load(problem: Problem, load: Ints) -> Ints:
+def _compute_marginal_load_costs(problem: Problem, load: Ints) -> Ints:
     """Return each helper's cost of taking one more household, or FAR if the helper is full."""
     steps = np.append(np.array(problem.load_cost, np.int64), FAR)
     return np.where(load < problem.capacity, steps[np.minimum(load, len(steps) - 1)], FAR)
 
 
-def _next_unmet(problem: Problem, served: Ints) -> Ints:
+def _compute_helper_loss_costs(problem: Problem, served: Ints) -> Ints:
     """Return each household's cost of losing one helper, or FAR if it has none."""
     several = problem.wanted is not None and bool((problem.demand > 1).any())
     last = (served == 1) & several
-    cost = (problem.risk + np.where(last, CLASSES, 0)) * problem.unmet
+    cost = (problem.risk + np.where(last, RISK_CLASSES, 0)) * problem.unmet
     return np.where(served > 0, cost, FAR)
 
 
-def _gain_unmet(problem: Problem, served: Ints) -> Ints:
+def _compute_extra_helper_gains(problem: Problem, served: Ints) -> Ints:
     """Return each household's saving from one more helper, or -FAR if it lacks none."""
     several = problem.wanted is not None and bool((problem.demand > 1).any())
-    cost = (problem.risk + np.where((served == 0) & several, CLASSES, 0)) * problem.unmet
+    cost = (problem.risk + np.where((served == 0) & several, RISK_CLASSES, 0)) * problem.unmet
     return np.where(served < problem.demand, cost, -FAR)
 
 
-class Links(NamedTuple):
+class EdgeArrays(NamedTuple):
     """Candidate edges as arrays: household, helper, cost in seconds, and whether the edge is a pair."""
 
     rows: Ints
@@ -45,7 +45,7 @@ class Links(NamedTuple):
     used: Flags
 
 
-def prices(problem: Problem, links: Links, most_rounds: int = 1_000_000) -> tuple[Ints, Ints] | None:
+def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 1_000_000) -> tuple[Ints, Ints] | None:
     """Return the dual prices of households and helpers: their distances to the sink in the residual network.
 
     Parameters
@@ -67,8 +67,8 @@ def prices(problem: Problem, links: Links, most_rounds: int = 1_000_000) -> tupl
     edges = np.flatnonzero(used)
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
-    helper = _next_load(problem, load)
-    household = _next_unmet(problem, served)
+    helper = _compute_marginal_load_costs(problem, load)
+    household = _compute_helper_loss_costs(problem, served)
     unused = np.flatnonzero(~used & (helper[cols] < FAR))
     np.minimum.at(household, rows[unused], cost[unused] + helper[cols[unused]])
     pair_row, pair_col, pair_cost = rows[edges], cols[edges], cost[edges]
@@ -92,16 +92,16 @@ def prices(problem: Problem, links: Links, most_rounds: int = 1_000_000) -> tupl
         return None
     if problem.wanted is None:  # served by one: what serving it costs is price enough
         np.minimum.at(household, pair_row, pair_cost + helper[pair_col])
-    highest = nobody_pays(problem, cost)
-    return np.minimum(household, 2 * CLASSES * problem.unmet), np.minimum(helper, highest)
+    highest = compute_prohibitive_price(problem, cost)
+    return np.minimum(household, 2 * RISK_CLASSES * problem.unmet), np.minimum(helper, highest)
 
 
-def nobody_pays(problem: Problem, cost: Ints) -> int:
+def compute_prohibitive_price(problem: Problem, cost: Ints) -> int:
     """Return a helper price so high that leaving any household unserved is cheaper, on any edge."""
-    return 2 * CLASSES * problem.unmet - (min(0, int(cost.min())) if len(cost) else 0)
+    return 2 * RISK_CLASSES * problem.unmet - (min(0, int(cost.min())) if len(cost) else 0)
 
 
-def savings(problem: Problem, links: Links, most_rounds: int = 10_000) -> tuple[Ints, Ints]:
+def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: int = 10_000) -> tuple[Ints, Ints]:
     """Return the saving (never negative) if a household wanted one helper less or a helper had one more slot.
 
     Returns
@@ -120,7 +120,7 @@ def savings(problem: Problem, links: Links, most_rounds: int = 10_000) -> tuple[
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
     steps = np.array((0, *problem.load_cost), np.int64)
-    household = _gain_unmet(problem, served)
+    household = _compute_extra_helper_gains(problem, served)
     helper = np.where(load > 0, steps[load], -FAR)
     for _ in range(most_rounds):
         before = helper.copy()

@@ -12,7 +12,7 @@ from numpy.typing import NDArray
 
 Ints = NDArray[np.int64]
 Flags = NDArray[np.bool_]
-CLASSES = 4  # risk 1 (lowest) to 4
+RISK_CLASSES = 4  # risk 1 (lowest) to 4
 
 
 @dataclass(frozen=True)
@@ -85,11 +85,11 @@ class Problem:
             (bool((step == 0).any()) or not self._are_edges_distinct(), "two edges join the same two"),
             (not loads or loads[0] < 0 or list(loads) != sorted(loads), "load_cost must ascend from 0 or more"),
             (bool(((self.capacity < 0) | (self.capacity > len(loads))).any()), "capacity outside load_cost"),
-            (bool(((self.risk < 1) | (self.risk > CLASSES)).any()), f"risk outside 1 to {CLASSES}"),
+            (bool(((self.risk < 1) | (self.risk > RISK_CLASSES)).any()), f"risk outside 1 to {RISK_CLASSES}"),
             (self.wanted is not None and bool((self.wanted < 0).any()), "wanted must not be negative"),
             (self.current is not None and len(self.current) != edges, "current has another length than the edges"),
             (self.nodes is not None and len(self.nodes) != helpers, "nodes has another length than the helpers"),
-            (2 * CLASSES * self.unmet * max(1, self.units) >= 2**62, "costs too large for 64 bits"),
+            (2 * RISK_CLASSES * self.unmet * max(1, self.units) >= 2**62, "costs too large for 64 bits"),
         ]
 
     def without(self, gone: Collection[str]) -> Problem:
@@ -139,7 +139,7 @@ class Problem:
         risk, wanted = int(self.risk[household]), int(self.demand[household])
         several = self.wanted is not None and bool((self.demand > 1).any())
         none_at_all = unit == wanted - 1 and several
-        return (risk + (CLASSES if none_at_all else 0)) * self.unmet
+        return (risk + (RISK_CLASSES if none_at_all else 0)) * self.unmet
 
 
 @dataclass(frozen=True)
@@ -189,7 +189,7 @@ class Chain:
     cost: int
 
 
-def effective_cost(problem: Problem, stability: int) -> Ints:
+def compute_effective_costs(problem: Problem, stability: int) -> Ints:
     """Return the edge costs with `stability` seconds taken off the current pairs."""
     if not stability or problem.current is None:
         return problem.cost

@@ -6,16 +6,16 @@ from collections.abc import Collection
 
 import numpy as np
 
-from mulin.engines.pairing.prices import nobody_pays
-from mulin.engines.pairing.problem import Chain, Ints, Move, Plan, Problem, effective_cost
-from mulin.engines.pairing.residual import HELPER, HOUSEHOLD, Residual
+from mulin.engines.pairing.prices import compute_prohibitive_price
+from mulin.engines.pairing.problem import Chain, Ints, Move, Plan, Problem, compute_effective_costs
+from mulin.engines.pairing.residual import HELPER, HOUSEHOLD, ResidualNetwork
 
 
-def _name(problem: Problem, helper: int | None) -> str | None:
+def _get_helper_reference(problem: Problem, helper: int | None) -> str | None:
     return None if helper is None else problem.helpers[helper]
 
 
-def _chain(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
+def _convert_path_to_moves(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
     """Convert an augmenting path into the households' changes of helper."""
     joined: dict[int, int] = {}
     parted: dict[int, int] = dict(orphans)
@@ -30,7 +30,12 @@ def _chain(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int
             total += int(cost[edge])
     order = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(orphans)
     moves = tuple(
-        Move(problem.households[who], _name(problem, parted.get(who)), _name(problem, joined.get(who))) for who in order
+        Move(
+            problem.households[who],
+            _get_helper_reference(problem, parted.get(who)),
+            _get_helper_reference(problem, joined.get(who)),
+        )
+        for who in order
     )
     return Chain(moves, total)
 
@@ -72,9 +77,9 @@ def repair(
     """
     left = tuple(sorted({*plan.left, *leave} - {*join}))
     problem = problem.without(left)
-    cost = effective_cost(problem, plan.stability)
-    helper_price = np.where(problem.capacity == 0, nobody_pays(problem, cost), plan.helper_price)
-    work = Residual(problem, cost, plan.household_price, helper_price, toll=price)
+    cost = compute_effective_costs(problem, plan.stability)
+    helper_price = np.where(problem.capacity == 0, compute_prohibitive_price(problem, cost), plan.helper_price)
+    work = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
     again = {place for place, name in enumerate(problem.households) if name in change} if change else set()
     served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))
     work.unmet = np.maximum(0, problem.demand - served)
@@ -84,26 +89,26 @@ def repair(
     orphans = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[gone].tolist()]
     work.set_initial_pairs(plan.edges[~gone])
     freed = {helper for household, helper in orphans if household in again}
-    waiting = _renewed(work, again)
+    waiting = _reset_changed_households(work, again)
     joined = [place for place, name in enumerate(problem.helpers) if name in join] if join else []
     chains = [
         chain
         for household, helper in sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
-        if (chain := _chain(problem, cost, work.assign_helper_to(household), {household: helper})).moves
+        if (chain := _convert_path_to_moves(problem, cost, work.assign_helper_to(household), {household: helper})).moves
     ]
     for household in waiting:
         path = work.assign_helper_to(household)
-        chains += [_chain(problem, cost, path, {})] if path else []
+        chains += [_convert_path_to_moves(problem, cost, path, {})] if path else []
     for helper in joined:
         work.raise_helper_price(helper)
     for helper in dict.fromkeys((*joined, *sorted(freed))):
         while (better := work.fill_free_slot(helper)) is not None:
-            chains.append(_chain(problem, cost, better, {}))
+            chains.append(_convert_path_to_moves(problem, cost, better, {}))
     prices = (work.price[HOUSEHOLD], work.price[HELPER])
     return Plan(work.edges(), *prices, "repair", plan.stability, tuple(chains), left)
 
 
-def _renewed(work: Residual, again: set[int]) -> list[int]:
+def _reset_changed_households(work: ResidualNetwork, again: set[int]) -> list[int]:
     """Reset the prices and unmet counts of changed households; return one entry per unmet unit to place."""
     waiting: list[int] = []
     problem, cost = work.problem, work.cost

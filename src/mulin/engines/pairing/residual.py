@@ -19,7 +19,7 @@ Arc = tuple[Node, int, int]  # to (or from) where, reduced cost, edge or -1
 GOAL: Node = (SINK, 0)
 
 
-class Residual:
+class ResidualNetwork:
     """The residual network of a pairing plan that is being built or repaired.
 
     Parameters

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from mulin.engines.pairing.flow import Flow
+from mulin.engines.pairing.flow import MinCostFlow
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ CHANGED_TIME = 1  # another time than last week
 LEFT_OUT = 1_000_000  # times the risk: a visit that is not placed; above every sum of changed times
 
 
-def _blocks(slots: Sequence[Slot]) -> dict[str, int]:
+def _group_simultaneous_slots(slots: Sequence[Slot]) -> dict[str, int]:
     """Map each slot to a block number; slots at the same time share a block and exclude each other.
 
     Raises
@@ -127,13 +127,13 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
     ([('a', 'mon'), ('a', 'tue')], (('h', 'b', 1),))
 
     """
-    known, block = {slot.id: slot for slot in slots}, _blocks(slots)
+    known, block = {slot.id: slot for slot in slots}, _group_simultaneous_slots(slots)
     duties: list[Duty] = []
     missing: list[tuple[str, str, int]] = []
     for helper in sorted({wish.helper for wish in wishes}):
         mine = sorted((wish for wish in wishes if wish.helper == helper), key=lambda wish: wish.household)
         free = {slot for slot in known if (helper, slot) not in away}
-        placed, short = _of_helper(mine, known, block, free)
+        placed, short = _schedule_helper_week(mine, known, block, free)
         duties += placed
         missing += short
     order = {slot.id: (slot.day, slot.begin) for slot in slots}
@@ -141,7 +141,7 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
     return Rota(tuple(duties), tuple(missing))
 
 
-def _of_helper(
+def _schedule_helper_week(
     wishes: Sequence[Wish], known: dict[str, Slot], block: dict[str, int], free: set[str]
 ) -> tuple[list[Duty], list[tuple[str, str, int]]]:
     """Schedule one helper's week as a flow: wish -> day of the wish -> block of time -> sink."""
@@ -155,7 +155,7 @@ def _of_helper(
     first_day = count + len(wishes)
     days = {key: first_day + rank for rank, key in enumerate(days)}
     blocks = {key: first_day + len(days) + rank for rank, key in enumerate(blocks)}
-    net = Flow(first_day + len(days) + len(blocks))
+    net = MinCostFlow(first_day + len(days) + len(blocks))
     for node in blocks.values():
         net.arc(node, sink, 1, 0)
     arcs: list[tuple[int, Duty]] = []

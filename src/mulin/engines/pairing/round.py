@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 MOST_STOPS = 12
-Table = dict[tuple[int, int], tuple[int, int, int]]  # set of stops, last -> end, beginning, stop before
+HeldKarpTable = dict[tuple[int, int], tuple[int, int, int]]  # set of stops, last -> end, beginning, stop before
 
 
 @dataclass(frozen=True)
@@ -74,20 +74,22 @@ def route(
     if count == 0:
         return Route((), (), 0)
     spans = windows if windows is not None else [(0, 2**62)] * count
-    done = _earliest(stops, walk, spans)
+    done = _compute_earliest_ends(stops, walk, spans)
     everything = (1 << count) - 1
     ends = [
         (done[everything, last][0] + walk[last][count], last)
         for last in range(count)
         if (everything, last) in done and walk[last][count] >= 0
     ]
-    return _trace(done, everything, *min(ends)) if ends else None
+    return _trace_route(done, everything, *min(ends)) if ends else None
 
 
-def _earliest(stops: Sequence[int], walk: Sequence[Sequence[int]], spans: Sequence[tuple[int, int]]) -> Table:
+def _compute_earliest_ends(
+    stops: Sequence[int], walk: Sequence[Sequence[int]], spans: Sequence[tuple[int, int]]
+) -> HeldKarpTable:
     """Return the earliest finishing time for each set of stops and last stop."""
     home = len(stops)
-    done: Table = {}
+    done: HeldKarpTable = {}
 
     def visit(chosen: int, left: int, start: int, stop: int) -> None:
         if chosen >> stop & 1 or walk[start][stop] < 0:
@@ -107,7 +109,7 @@ def _earliest(stops: Sequence[int], walk: Sequence[Sequence[int]], spans: Sequen
     return done
 
 
-def _trace(done: Table, chosen: int, end: int, last: int) -> Route:
+def _trace_route(done: HeldKarpTable, chosen: int, end: int, last: int) -> Route:
     order: list[int] = []
     arrivals: list[int] = []
     while last >= 0:

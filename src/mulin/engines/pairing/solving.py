@@ -5,26 +5,26 @@ from __future__ import annotations
 import numpy as np
 
 from mulin.engines.pairing.matching import solve_matching
-from mulin.engines.pairing.prices import Links, prices
-from mulin.engines.pairing.problem import CLASSES, Ints, Plan, Problem, effective_cost
-from mulin.engines.pairing.residual import Residual
+from mulin.engines.pairing.prices import EdgeArrays, compute_dual_prices
+from mulin.engines.pairing.problem import RISK_CLASSES, Ints, Plan, Problem, compute_effective_costs
+from mulin.engines.pairing.residual import ResidualNetwork
 
-EXACT = 2**53
+FLOAT64_EXACT_LIMIT = 2**53
 
 
-def _paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
+def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
     """Assign helpers one at a time by shortest augmenting paths, the highest-risk households first."""
     helper = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
     household = problem.risk * problem.unmet
     np.minimum.at(household, problem.rows, cost + helper[problem.cols])
-    work = Residual(problem, cost, household, helper)
+    work = ResidualNetwork(problem, cost, household, helper)
     for place in np.argsort(-problem.risk, kind="stable").tolist():
         for _ in range(int(problem.demand[place])):
             work.assign_helper_to(place)
     edges = work.edges()
     used = np.zeros(len(problem.rows), bool)
     used[edges] = True
-    found = prices(problem, Links(problem.rows, problem.cols, cost, used))
+    found = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
     if found is None:
         raise ArithmeticError("the paths are not shortest")
     return edges, *found
@@ -73,10 +73,12 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
         raise ValueError(f"unknown backend {backend}")
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     several = problem.wanted is not None and bool((problem.demand != 1).any())
-    cost = effective_cost(problem, stability)
-    inexact = 2 * CLASSES * problem.unmet * max(1, problem.units) >= EXACT  # SciPy reckons in float64
+    cost = compute_effective_costs(problem, stability)
+    inexact = (
+        2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
+    )  # SciPy reckons in float64
     if backend == "csgraph" and (several or inexact):
         raise ValueError("csgraph pairs each household with one helper, and sums below 2**53 seconds")
     if backend == "pure" or several or not problem.households or (backend == "auto" and inexact):
-        return Plan(*_paths(problem, cost), "pure", stability)
+        return Plan(*_solve_by_augmenting_paths(problem, cost), "pure", stability)
     return Plan(*solve_matching(problem, cost), "csgraph", stability)

@@ -39,7 +39,7 @@ class Chains:
     head: Ints
 
 
-def contract(a: Ints, b: Ints, keep: Bools) -> Chains:
+def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     """Join segments into edges at every point where exactly two meet, unless the point is to be kept.
 
     Parameters
@@ -51,7 +51,7 @@ def contract(a: Ints, b: Ints, keep: Bools) -> Chains:
 
     Examples
     --------
-    >>> chains = contract(np.array([0, 2]), np.array([1, 1]), np.zeros(3, bool))
+    >>> chains = contract_segments(np.array([0, 2]), np.array([1, 1]), np.zeros(3, bool))
     >>> chains.tail.tolist(), chains.head.tolist(), chains.order.tolist(), chains.forward.tolist()
     ([2], [0], [1, 0], [True, False])
 
@@ -68,12 +68,12 @@ def contract(a: Ints, b: Ints, keep: Bools) -> Chains:
     two = both[through].astype(np.int64) - one
     successor[one ^ 1] = two
     successor[two ^ 1] = one
-    last, rank, rings = _rank(successor)
+    last, rank, rings = _rank_half_edges(successor)
     # A ring has no junction at which an edge could end: keep one of its points and contract again.
     if len(rings):
         keep = keep.copy()
-        keep[_one_per_ring(a, b, np.unique(rings >> 1), len(keep))] = True
-        return contract(a, b, keep)
+        keep[_pick_one_point_per_ring(a, b, np.unique(rings >> 1), len(keep))] = True
+        return contract_segments(a, b, keep)
     pairs = last.reshape(size, 2)
     forward = pairs[:, 0] < pairs[:, 1]
     chosen = 2 * np.arange(size) + ~forward
@@ -84,7 +84,7 @@ def contract(a: Ints, b: Ints, keep: Bools) -> Chains:
     return Chains(order, forward[order], start, tail[half[start[:-1]]], tail[half[start[1:] - 1] ^ 1])
 
 
-def _rank(successor: Ints) -> tuple[Ints, Ints, Ints]:
+def _rank_half_edges(successor: Ints) -> tuple[Ints, Ints, Ints]:
     """Return each half-edge's last half-edge and its distance from it, and the half-edges that lie on rings."""
     jump = successor.copy()
     rank = (successor != np.arange(len(successor))).astype(np.int64)
@@ -99,7 +99,7 @@ def _rank(successor: Ints) -> tuple[Ints, Ints, Ints]:
         jump = jump[jump]
 
 
-def _one_per_ring(a: Ints, b: Ints, segments: Ints, points: int) -> Ints:
+def _pick_one_point_per_ring(a: Ints, b: Ints, segments: Ints, points: int) -> Ints:
     graph = scipy.sparse.coo_array((np.ones(len(segments)), (a[segments], b[segments])), shape=(points, points))
     _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
     ends = np.unique(np.concatenate([a[segments], b[segments]]))

@@ -134,15 +134,15 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
     if minute is not None and not 0 <= minute < WEEK:
         raise BadQuestion(f"一周只有 {WEEK} 分钟，没有第 {minute} 分钟")
     flags = net.raw.flags[net.seg_way]
-    flat, blocked = pace(net.length_mm, flags, walker)
-    waits = _waits(net, walker, flags)
+    flat, blocked = compute_level_times(net.length_mm, flags, walker)
+    waits = _compute_crossing_delays(net, walker, flags)
     pieces = []
-    for factor, too_steep in _slopes(net, walker, (flags & Way.STEPS) > 0):
+    for factor, too_steep in _compute_slope_factors(net, walker, (flags & Way.STEPS) > 0):
         pieces.append(np.where(blocked | too_steep, BLOCKED, np.rint(flat * factor).astype(np.int64) + waits))
-    return Costs(net, walker, pieces[0], pieces[1], _shut(net, walker, minute))
+    return Costs(net, walker, pieces[0], pieces[1], _find_impassable_junctions(net, walker, minute))
 
 
-def pace(length_mm: Ints, flags: Ints, walker: Walker) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
+def compute_level_times(length_mm: Ints, flags: Ints, walker: Walker) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
     """Return the milliseconds for level ways with the given flags, and which ways are blocked at any gradient."""
     flat = length_mm * 1000.0 / walker.speed_mm_s
     steps, ramp = (flags & Way.STEPS) > 0, (flags & Way.RAMP) > 0
@@ -159,7 +159,7 @@ def pace(length_mm: Ints, flags: Ints, walker: Walker) -> tuple[NDArray[np.float
     return flat, blocked
 
 
-def _waits(net: Network, walker: Walker, flags: Ints) -> Ints:
+def _compute_crossing_delays(net: Network, walker: Walker, flags: Ints) -> Ints:
     wait = np.zeros(len(net.raw.spot), np.int64)
     for key, kind in (("signals", Spot.SIGNALS), ("marked", Spot.MARKED), ("unmarked", Spot.UNMARKED)):
         wait[(net.raw.spot & kind) > 0] += walker.crossing_ms.get(key, 0)
@@ -168,7 +168,7 @@ def _waits(net: Network, walker: Walker, flags: Ints) -> Ints:
     return np.where(on_foot, wait[net.seg_a] // 2 + wait[net.seg_b] // 2, 0)
 
 
-def _slopes(
+def _compute_slope_factors(
     net: Network, walker: Walker, steps: NDArray[np.bool_]
 ) -> list[tuple[NDArray[np.float64], NDArray[np.bool_]]]:
     """Return each segment's slope factor and whether it is too steep, in both directions; stairs are exempt."""
@@ -184,7 +184,7 @@ def _slopes(
     return found
 
 
-def _shut(net: Network, walker: Walker, minute: int | None) -> NDArray[np.bool_]:
+def _find_impassable_junctions(net: Network, walker: Walker, minute: int | None) -> NDArray[np.bool_]:
     spot = net.raw.spot[net.node_point]
     shut = (spot & Spot.SHUT) > 0
     if walker.kerb_ms is None:

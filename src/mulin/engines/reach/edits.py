@@ -62,7 +62,7 @@ class Outcome:
     sentence: str
 
 
-def apply(raw: RawWays, edits: Sequence[Edit], reach_m: float = 30.0) -> tuple[RawWays, tuple[Outcome, ...]]:
+def apply_map_edits(raw: RawWays, edits: Sequence[Edit], reach_m: float = 30.0) -> tuple[RawWays, tuple[Outcome, ...]]:
     """Apply manual edits to the surveyed ways, in order.
 
     Parameters
@@ -80,30 +80,30 @@ def apply(raw: RawWays, edits: Sequence[Edit], reach_m: float = 30.0) -> tuple[R
     """
     outcomes = []
     for edit in edits:
-        applied, raw, sentence = _one(raw, edit, reach_m)
+        applied, raw, sentence = _apply_map_edit(raw, edit, reach_m)
         outcomes.append(Outcome(edit, applied, sentence))
     return raw, tuple(outcomes)
 
 
-def _one(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, RawWays, str]:
+def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, RawWays, str]:
     if isinstance(edit, Path):
-        return _draw(raw, edit, reach_m)
+        return _add_drawn_path(raw, edit, reach_m)
     if isinstance(edit, Gate) and not all(0 <= start < end <= WEEK for start, end in edit.hours):
         return False, raw, "小区门的开放时间写错了：每段要从早到晚，且在一周之内"
     # A ramp belongs to stairs even where a level path lies nearer.
     only = int(Way.STEPS) if isinstance(edit, Ramp) else 0
-    found = _nearest(raw, edit.at, only)
+    found = _find_nearest_segment(raw, edit.at, only)
     if found is None or found[0] > reach_m:
         what = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
         where = "台阶" if only else "路"
         far = f"附近 {reach_m:.0f} 米内没有{where}" if found is None else f"离最近的{where} {found[0]:.0f} 米"
         return False, raw, f"{what}没有放上路网：{far}"
     if isinstance(edit, Gate):
-        raw, point = _gate_point(raw, edit.at, found)
+        raw, point = _place_gate_point(raw, edit.at, found)
         spot = raw.spot.copy()
         spot[point] |= int(Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE)
         return True, replace(raw, spot=spot, hours={**(raw.hours or {}), point: edit.hours}), "已加小区门"
-    raw, way = _piece(raw, found[1])
+    raw, way = _split_way_at_junctions(raw, found[1])
     flags = raw.flags.copy()
     flags[way] |= int(Way.RAMP if isinstance(edit, Ramp) else Way.CLOSED)
     name = raw.names[int(raw.name[way])] or "无名路"
@@ -111,17 +111,17 @@ def _one(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, RawWays, str]:
     return True, replace(raw, flags=flags), f"{word}{name}"
 
 
-def _crossings(raw: RawWays) -> NDArray[np.bool_]:
+def _find_junction_points(raw: RawWays) -> NDArray[np.bool_]:
     """Return a mask of the points where three or more walkable segments meet, shape (P,)."""
     steps = raw.steps()
     return np.bincount(np.concatenate([raw.refs[steps], raw.refs[steps + 1]]), minlength=len(raw.lon7)) > 2
 
 
-def _piece(raw: RawWays, step: int) -> tuple[RawWays, int]:
+def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     """Make the stretch between the junctions around a segment a way of its own, and return its index."""
     way = int(np.searchsorted(raw.start, step, side="right")) - 1
     inner = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
-    crossings = inner[_crossings(raw)[raw.refs[inner]]]
+    crossings = inner[_find_junction_points(raw)[raw.refs[inner]]]
     before, after = crossings[crossings <= step][-1:], crossings[crossings > step][:1]
     for at in (*after, *before):  # the later cut first, so that the earlier position still holds
         raw = replace(
@@ -136,16 +136,16 @@ def _piece(raw: RawWays, step: int) -> tuple[RawWays, int]:
     return raw, way + len(before)
 
 
-def _gate_point(raw: RawWays, at: Point, found: tuple[float, int, float]) -> tuple[RawWays, int]:
+def _place_gate_point(raw: RawWays, at: Point, found: tuple[float, int, float]) -> tuple[RawWays, int]:
     """Return the point for a new gate, avoiding junctions, where the gate would shut every way that meets."""
-    joined, point = _join(raw, at, found)
-    if not _crossings(joined)[point]:
+    joined, point = _insert_point_on_segment(raw, at, found)
+    if not _find_junction_points(joined)[point]:
         return joined, point
     metres, step, share = found
-    return _join(raw, at, (metres, step, min(max(share, 0.01), 0.99)), within_m=0)
+    return _insert_point_on_segment(raw, at, (metres, step, min(max(share, 0.01), 0.99)), within_m=0)
 
 
-def _nearest(raw: RawWays, at: Point, only: int = 0) -> tuple[float, int, float] | None:
+def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> tuple[float, int, float] | None:
     """Return the nearest segment's distance in metres, its index in `refs`, and the fraction along it."""
     steps = raw.steps(only)
     if not len(steps):
@@ -163,7 +163,9 @@ def _nearest(raw: RawWays, at: Point, only: int = 0) -> tuple[float, int, float]
     return float(metres[best]), int(steps[best]), float(share[best])
 
 
-def _join(raw: RawWays, at: Point, found: tuple[float, int, float], within_m: int = 1) -> tuple[RawWays, int]:
+def _insert_point_on_segment(
+    raw: RawWays, at: Point, found: tuple[float, int, float], within_m: int = 1
+) -> tuple[RawWays, int]:
     """Return a network point at a projected position: a nearby end of the segment, or a newly inserted point."""
     _, step, share = found
     a, b = int(raw.refs[step]), int(raw.refs[step + 1])
@@ -175,7 +177,7 @@ def _join(raw: RawWays, at: Point, found: tuple[float, int, float], within_m: in
             return raw, end
     heights = int(raw.height_cm[a]), int(raw.height_cm[b])
     height = NO_HEIGHT if NO_HEIGHT in heights else round(heights[0] + share * (heights[1] - heights[0]))
-    raw, point = _new_point(raw, (int(lon7), int(lat7)), height)
+    raw, point = _append_point(raw, (int(lon7), int(lat7)), height)
     given = int(raw.length_mm[step])
     length = raw.length_mm.copy()
     later = np.arange(len(raw.start)) > np.searchsorted(raw.start, step, side="right") - 1
@@ -193,7 +195,7 @@ def _join(raw: RawWays, at: Point, found: tuple[float, int, float], within_m: in
     )
 
 
-def _new_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[RawWays, int]:
+def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[RawWays, int]:
     return (
         replace(
             raw,
@@ -207,15 +209,15 @@ def _new_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[RawWay
     )
 
 
-def _draw(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]:
+def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]:
     if len(edit.points) < 2:
         return False, raw, "手画的路至少要有两个点"
     before, ends, joined = raw, {}, []
     wall = edit.flags & BARRIERS
     for place in () if wall else (0, len(edit.points) - 1):
-        found = _nearest(raw, edit.points[place])
+        found = _find_nearest_segment(raw, edit.points[place])
         if found is not None and found[0] <= reach_m:
-            raw, ends[place] = _join(raw, edit.points[place], found)
+            raw, ends[place] = _insert_point_on_segment(raw, edit.points[place], found)
             joined.append(place)
     if not joined and not wall:
         return False, before, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
@@ -224,7 +226,7 @@ def _draw(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]
         if place in ends:
             refs.append(ends[place])
         else:
-            raw, index = _new_point(raw, point)
+            raw, index = _append_point(raw, point)
             refs.append(index)
     names = raw.names if edit.name in raw.names else (*raw.names, edit.name)
     raw = replace(

@@ -18,7 +18,7 @@ from mulin.engines.reach.errors import BadExtract
 
 HEAD, CHUNK = 4096, 2**20
 MOST_BYTES = 2 * 2**30  # once unpacked
-_SIGNS = (  # the first that fits; those after `opl` are files that people pick by mistake
+_FILE_SIGNATURES = (  # the first that fits; those after `opl` are files that people pick by mistake
     ("pbf", rb"(?s).{4}\n\tOSMHeader"),
     ("o5m", rb"\xff\xe0\x04o5m2"),
     ("osm", rb"(?s)(?:\xef\xbb\xbf)?\s*(?:<\?xml.*?\?>\s*)?(?:<!--.*?-->\s*)*<osm[\s>]"),
@@ -31,7 +31,7 @@ _SIGNS = (  # the first that fits; those after `opl` are files that people pick 
 )
 READABLE = frozenset({"pbf", "o5m", "osm", "opl"})
 _SETTLEMENTS = frozenset({"city", "town", "borough", "suburb", "quarter", "neighbourhood", "village", "hamlet"})
-_BROKEN = (EOFError, OSError, lzma.LZMAError, zlib.error)
+_DECOMPRESSION_ERRORS = (EOFError, OSError, lzma.LZMAError, zlib.error)
 
 
 class Settlement(NamedTuple):
@@ -70,9 +70,9 @@ def detect_format(file: IO[bytes]) -> str:
     """
     try:
         head = _open_unpacked(file).read(HEAD)
-    except _BROKEN:
+    except _DECOMPRESSION_ERRORS:
         return "cut"
-    return next((name for name, sign in _SIGNS if re.match(sign, head)), "unknown")
+    return next((name for name, sign in _FILE_SIGNATURES if re.match(sign, head)), "unknown")
 
 
 def unpack_extract(file: IO[bytes], folder: Path) -> Path:
@@ -100,7 +100,7 @@ def unpack_extract(file: IO[bytes], folder: Path) -> Path:
 def _read_chunk(source: IO[bytes] | gzip.GzipFile) -> bytes:
     try:
         return source.read(CHUNK)
-    except _BROKEN as error:
+    except _DECOMPRESSION_ERRORS as error:
         raise BadExtract("压缩文件读不完整") from error
 
 

@@ -16,7 +16,7 @@ Floats = NDArray[np.float64]
 
 
 @dataclass(frozen=True)
-class Feet:
+class Projections:
     """Projections of points onto segments: the point, the segment, the distance and the fraction along it."""
 
     point: Ints
@@ -24,17 +24,17 @@ class Feet:
     metres: Floats
     share: Floats
 
-    def take(self, which: Ints | NDArray[np.bool_]) -> Feet:
+    def take(self, which: Ints | NDArray[np.bool_]) -> Projections:
         """Return the selected projections."""
-        return Feet(self.point[which], self.segment[which], self.metres[which], self.share[which])
+        return Projections(self.point[which], self.segment[which], self.metres[which], self.share[which])
 
-    def nearest(self) -> Feet:
+    def nearest(self) -> Projections:
         """Return each point's nearest projection, in point order; the first segment wins a tie."""
         order = np.lexsort((self.segment, self.metres, self.point))
         return self.take(order[np.flatnonzero(np.diff(self.point[order], prepend=-1))])
 
 
-def feet(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) -> Feet:
+def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) -> Projections:
     """Project each point onto every segment within the radius, or by default onto all that may be nearest."""
     owner, tree = net.pieces
     xy = net.project(lon7, lat7)
@@ -55,11 +55,11 @@ def feet(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) ->
     square = dx**2 + dy**2
     share = np.clip(-(ax * dx + ay * dy) / np.where(square > 0, square, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * dx, ay + share * dy)
-    found = Feet(point, segment, metres, share)
+    found = Projections(point, segment, metres, share)
     return found if radius_m is None else found.take(metres <= radius_m)
 
 
-def between(net: Network, lon7: Ints, lat7: Ints, foot: Feet) -> Ints:
+def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projections) -> Ints:
     """Return the flags of the walls and water crossed by the line from each point to its projection, shape (K,)."""
     flags, tree = net.barriers
     crossed = np.zeros(len(foot.point), np.int64)

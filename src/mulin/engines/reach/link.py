@@ -7,17 +7,17 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.reach.costs import BLOCKED, Costs, pace
+from mulin.engines.reach.costs import BLOCKED, Costs, compute_level_times
 from mulin.engines.reach.errors import BadPlace
-from mulin.engines.reach.network import Network, Station, components
+from mulin.engines.reach.network import MidEdgeJunction, Network, label_connected_components
 from mulin.engines.reach.snap import Snap
-from mulin.engines.reach.ways import NO_HEIGHT, Way, straight_mm
+from mulin.engines.reach.ways import NO_HEIGHT, Way, compute_distance_mm
 
 Ints = NDArray[np.int64]
 
 
 @dataclass
-class _Growth:
+class _AddedEdges:
     """The segments and edges to be appended to a network."""
 
     u: list[int]
@@ -65,32 +65,34 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
             raise BadPlace(f"新通道的{word}离最近的路 {int(end.offset_mm[0]) // 1000:,} 米，没有接上路网")
     net = cost.net
     stations = list(net.stations)
-    growth = _Growth([], [], [], [[] for _ in range(6)])
+    growth = _AddedEdges([], [], [], [[] for _ in range(6)])
     lon7: list[int] = []
     lat7: list[int] = []
     nodes: list[int] = []
     for end in (a, b):
-        station = Station(net.size + len(nodes), int(end.edge[0]), int(end.segment[0]), int(end.along_mm[0]))
+        station = MidEdgeJunction(net.size + len(nodes), int(end.edge[0]), int(end.segment[0]), int(end.along_mm[0]))
         point = len(net.raw.lon7) + len(nodes)
         p, q = net.seg_a[station.segment], net.seg_b[station.segment]
         share = station.along_mm / max(int(net.length_mm[station.segment]), 1)
         lon7.append(int(net.raw.lon7[p]) + round(share * int(net.raw.lon7[q] - net.raw.lon7[p])))
         lat7.append(int(net.raw.lat7[p]) + round(share * int(net.raw.lat7[q] - net.raw.lat7[p])))
         nodes.append(point)
-        _attach(cost, growth, station, stations, nodes)
+        _connect_new_junction(cost, growth, station, stations, nodes)
         stations.append(station)
     length = length_mm
     if length is None:
-        length = int(straight_mm(*(np.array([axis]) for axis in (lon7[0], lat7[0], lon7[1], lat7[1])))[0])
+        length = int(compute_distance_mm(*(np.array([axis]) for axis in (lon7[0], lat7[0], lon7[1], lat7[1])))[0])
     one = np.array([max(length, 1)])
-    flat, blocked = pace(one, np.array([flags]), cost.walker)
+    flat, blocked = compute_level_times(one, np.array([flags]), cost.walker)
     ms = np.where(blocked, BLOCKED, np.rint(flat).astype(np.int64))
     way = np.array([len(net.raw.flags)])
     growth.add_edge(net.size, net.size + 1, [np.array([nodes[0]]), np.array([nodes[1]]), way, one, ms, ms])
-    return _grown(cost, growth, stations, (nodes, lon7, lat7), flags)
+    return _build_extended_costs(cost, growth, stations, (nodes, lon7, lat7), flags)
 
 
-def _attach(cost: Costs, growth: _Growth, station: Station, stations: list[Station], nodes: list[int]) -> None:
+def _connect_new_junction(
+    cost: Costs, growth: _AddedEdges, station: MidEdgeJunction, stations: list[MidEdgeJunction], nodes: list[int]
+) -> None:
     """Add edges from a new mid-edge junction to both ends of its edge and to other new junctions on it."""
     net = cost.net
 
@@ -100,21 +102,29 @@ def _attach(cost: Costs, growth: _Growth, station: Station, stations: list[Stati
     first, last = int(net.seg_start[station.edge]), int(net.seg_start[station.edge + 1])
     u, v = int(net.u[station.edge]), int(net.v[station.edge])
     here = (station.segment, station.along_mm)
-    growth.add_edge(u, station.node, _run(cost, (first, 0), here, (point_of(u), point_of(station.node))))
+    growth.add_edge(
+        u, station.node, _copy_segments_between(cost, (first, 0), here, (point_of(u), point_of(station.node)))
+    )
     growth.add_edge(
         station.node,
         v,
-        _run(cost, here, (last - 1, int(net.length_mm[last - 1])), (point_of(station.node), point_of(v))),
+        _copy_segments_between(
+            cost, here, (last - 1, int(net.length_mm[last - 1])), (point_of(station.node), point_of(v))
+        ),
     )
     for other in stations:
         if other.edge == station.edge:
             there = (other.segment, other.along_mm)
             ends = (station.node, other.node) if here <= there else (other.node, station.node)
-            run = _run(cost, min(here, there), max(here, there), (point_of(ends[0]), point_of(ends[1])))
+            run = _copy_segments_between(
+                cost, min(here, there), max(here, there), (point_of(ends[0]), point_of(ends[1]))
+            )
             growth.add_edge(*ends, run)
 
 
-def _run(cost: Costs, begin: tuple[int, int], end: tuple[int, int], points: tuple[int, int]) -> list[Ints]:
+def _copy_segments_between(
+    cost: Costs, begin: tuple[int, int], end: tuple[int, int], points: tuple[int, int]
+) -> list[Ints]:
     """Copy the segments between two positions on an edge, cut at both and ending at the given points."""
     net = cost.net
     run = np.arange(begin[0], end[0] + 1)
@@ -130,8 +140,12 @@ def _run(cost: Costs, begin: tuple[int, int], end: tuple[int, int], points: tupl
     return [a, b, net.seg_way[run], high - low, ahead_high - ahead_low, back_high - back_low]
 
 
-def _grown(
-    cost: Costs, growth: _Growth, stations: list[Station], feet: tuple[list[int], list[int], list[int]], flags: int
+def _build_extended_costs(
+    cost: Costs,
+    growth: _AddedEdges,
+    stations: list[MidEdgeJunction],
+    feet: tuple[list[int], list[int], list[int]],
+    flags: int,
 ) -> Costs:
     net, raw = cost.net, cost.net.raw
     nodes, lon7, lat7 = feet
@@ -165,7 +179,7 @@ def _grown(
         b,
         way,
         length,
-        components(u, v, net.size + 2),
+        label_connected_components(u, v, net.size + 2),
         net.outcomes,
         tuple(stations),
         net.surveyed,

@@ -11,24 +11,31 @@ from numpy.typing import NDArray
 
 from mulin.engines.reach.costs import BLOCKED, UNREACHED, Costs
 from mulin.engines.reach.errors import BadQuestion
-from mulin.engines.reach.search import Start, labels, one_by_one
-from mulin.engines.reach.snap import Footing, Snap, footing, station_points, together, within_edge
+from mulin.engines.reach.search import SearchStarts, compute_junction_times, search_from_each_start
+from mulin.engines.reach.snap import (
+    AccessCosts,
+    Snap,
+    compute_access_costs,
+    compute_same_edge_times,
+    find_pairs_on_same_edge,
+    snap_mid_edge_junctions,
+)
 
 Ints = NDArray[np.int64]
 Times = NDArray[np.int32]
-LONGEST_S = 12 * 3600
+MAX_LIMIT_S = 12 * 3600
 
 
-def whole_seconds(ms: NDArray[np.int32] | Ints) -> Times:
+def round_up_to_seconds(ms: NDArray[np.int32] | Ints) -> Times:
     """Round milliseconds up to seconds, so that a limit means the same in both units; -1 is out of reach.
 
-    >>> whole_seconds(np.array([0, 1, 1000, 600001, UNREACHED])).tolist()
+    >>> round_up_to_seconds(np.array([0, 1, 1000, 600001, UNREACHED])).tolist()
     [0, 1, 1, 601, -1]
     """
     return np.where(ms >= UNREACHED, -1, -(-ms.astype(np.int64) // 1000)).astype(np.int32)
 
 
-def limit_in_ms(limit_s: int) -> int:
+def convert_limit_to_ms(limit_s: int) -> int:
     """Validate a walking time limit in seconds and return it in milliseconds.
 
     Raises
@@ -37,12 +44,12 @@ def limit_in_ms(limit_s: int) -> int:
         Not between 1 second and 12 hours.
 
     """
-    if not 1 <= limit_s <= LONGEST_S:
-        raise BadQuestion(f"步行时限 {limit_s} 秒不合理，应在 1 到 {LONGEST_S} 秒之间")
+    if not 1 <= limit_s <= MAX_LIMIT_S:
+        raise BadQuestion(f"步行时限 {limit_s} 秒不合理，应在 1 到 {MAX_LIMIT_S} 秒之间")
     return int(limit_s) * 1000
 
 
-def entries(cost: Costs, points: Snap, foot: Footing, *, towards: bool) -> tuple[Ints, Ints, Ints]:
+def find_network_entries(cost: Costs, points: Snap, foot: AccessCosts, *, towards: bool) -> tuple[Ints, Ints, Ints]:
     """Return the junctions at which searches for snapped points enter the network, with the time to each.
 
     Returns
@@ -57,14 +64,14 @@ def entries(cost: Costs, points: Snap, foot: Footing, *, towards: bool) -> tuple
     ends = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
     who, node, ms = [on, on], [net.u[edge], net.v[edge]], [ends[0][on], ends[1][on]]
     if net.stations:
-        stations = station_points(net)
-        base = footing(cost, stations)
+        stations = snap_mid_edge_junctions(net)
+        base = compute_access_costs(cost, stations)
         if towards:
-            at, point = together(stations, points)
-            ms.append(within_edge(stations, base, points, foot, (at, point)))
+            at, point = find_pairs_on_same_edge(stations, points)
+            ms.append(compute_same_edge_times(stations, base, points, foot, (at, point)))
         else:
-            point, at = together(points, stations)
-            ms.append(within_edge(points, foot, stations, base, (point, at)))
+            point, at = find_pairs_on_same_edge(points, stations)
+            ms.append(compute_same_edge_times(points, foot, stations, base, (point, at)))
         who.append(point)
         node.append(np.array([station.node for station in net.stations], np.int64)[at])
     who_all, node_all, ms_all = np.concatenate(who), np.concatenate(node), np.concatenate(ms)
@@ -120,7 +127,7 @@ class Reach:
 
         """
         if number not in self._tree_cache:
-            self._tree_cache[number] = _tree(self.cost, self.places[number], self.time_ms[number])
+            self._tree_cache[number] = _build_shortest_path_tree(self.cost, self.places[number], self.time_ms[number])
         return self._tree_cache[number]
 
     def at(self, doors: Snap) -> tuple[Times, Times]:
@@ -132,22 +139,24 @@ class Reach:
             `UNREACHED` and -1 where out of reach.
 
         """
-        foot = footing(self.cost, doors)
+        foot = compute_access_costs(self.cost, doors)
         time = np.empty((len(doors), len(self.needs)), np.int32)
         which = np.empty_like(time)
         for number in range(len(self.needs)):
-            time[:, number], which[:, number], _ = door_times(self, number, doors, foot)
+            time[:, number], which[:, number], _ = compute_door_times(self, number, doors, foot)
         return time, which
 
     def seconds(self, doors: Snap) -> Times:
         """Return the walking seconds for every home and facility type, shape (D, C); -1 is out of reach."""
-        foot = footing(self.cost, doors)
-        columns = [door_times(self, number, doors, foot, facility=False)[0] for number in range(len(self.needs))]
-        return whole_seconds(np.stack(columns, axis=1)) if columns else np.empty((len(doors), 0), np.int32)
+        foot = compute_access_costs(self.cost, doors)
+        columns = [
+            compute_door_times(self, number, doors, foot, facility=False)[0] for number in range(len(self.needs))
+        ]
+        return round_up_to_seconds(np.stack(columns, axis=1)) if columns else np.empty((len(doors), 0), np.int32)
 
 
-def door_times(
-    reach: Reach, number: int, doors: Snap, foot: Footing, *, facility: bool = True
+def compute_door_times(
+    reach: Reach, number: int, doors: Snap, foot: AccessCosts, *, facility: bool = True
 ) -> tuple[Times, Times, Ints]:
     """Return each home's milliseconds to one facility type, that facility, and the first junction (-1 if none).
 
@@ -157,12 +166,12 @@ def door_times(
 
     """
     net, labels_ms = reach.cost.net, reach.time_ms[number]
-    who, node, ms = entries(reach.cost, doors, foot, towards=False)
+    who, node, ms = find_network_entries(reach.cost, doors, foot, towards=False)
     total = ms + np.where(labels_ms[node] < UNREACHED, labels_ms[node].astype(np.int64), BLOCKED)
     points = reach.places[number]
-    pairs = together(doors, points)
+    pairs = find_pairs_on_same_edge(doors, points)
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
-    direct = within_edge(doors, foot, points, footing(reach.cost, points), pairs)
+    direct = compute_same_edge_times(doors, foot, points, compute_access_costs(reach.cost, points), pairs)
     if facility:
         _, root = reach.tree(number)
         item = np.concatenate([root[node], pairs[1]])
@@ -180,7 +189,7 @@ def door_times(
     return time, which, ahead
 
 
-def _tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
+def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
     topology = cost.net.topology
     wide = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
     tight = np.flatnonzero(wide[topology.rows] + cost.to_goal == wide[topology.indices])
@@ -188,7 +197,7 @@ def _tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
     # Slots ascend by row; assigned backwards, the lowest row is written last and stays.
     parent[topology.indices[tight][::-1]] = topology.rows[tight][::-1]
     parent[time == UNREACHED] = -1
-    who, node, ms = entries(cost, points, footing(cost, points), towards=True)
+    who, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=True)
     order = np.lexsort((who, ms, node))
     first = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
     first = first[ms[first] == wide[node[first]]]
@@ -227,19 +236,19 @@ def nearest(
         The limit is not between 1 second and 12 hours.
 
     """
-    limit_ms = limit_in_ms(limit_s)
-    starts: list[Start] = []
+    limit_ms = convert_limit_to_ms(limit_s)
+    starts: list[SearchStarts] = []
     for points in sources.values():
-        _, node, ms = entries(cost, points, footing(cost, points), towards=True)
+        _, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=True)
         starts.append((node, ms))
-    time = labels(cost, starts, limit_ms) if starts else []
+    time = compute_junction_times(cost, starts, limit_ms) if starts else []
     return Reach(cost, limit_ms, tuple(sources), tuple(sources.values()), tuple(time))
 
 
-def best(group: Ints, time: Ints, item: Ints, k: int) -> Ints:
+def select_k_nearest_per_group(group: Ints, time: Ints, item: Ints, k: int) -> Ints:
     """Return the indices of each group's k smallest (time, item) rows, each item once, sorted by group.
 
-    >>> best(np.array([0, 0, 0, 1]), np.array([5, 3, 4, 9]), np.array([7, 7, 8, 7]), 2).tolist()
+    >>> select_k_nearest_per_group(np.array([0, 0, 0, 1]), np.array([5, 3, 4, 9]), np.array([7, 7, 8, 7]), 2).tolist()
     [1, 2, 3]
     """
     order = np.lexsort((time, item, group))
@@ -275,17 +284,17 @@ class Several:
 
     def at(self, doors: Snap) -> tuple[Times, Times]:
         """Return each home's k nearest times (ms) and facilities, shape (D, k), padded with `UNREACHED` and -1."""
-        foot = footing(self.cost, doors)
-        who, node, ms = entries(self.cost, doors, foot, towards=False)
+        foot = compute_access_costs(self.cost, doors)
+        who, node, ms = find_network_entries(self.cost, doors, foot, towards=False)
         count = np.diff(self.indptr)[node]
         row = np.repeat(self.indptr[node] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
-        pairs = together(doors, self.places)
-        direct = within_edge(doors, foot, self.places, footing(self.cost, self.places), pairs)
+        pairs = find_pairs_on_same_edge(doors, self.places)
+        direct = compute_same_edge_times(doors, foot, self.places, compute_access_costs(self.cost, self.places), pairs)
         door = np.concatenate([np.repeat(who, count), pairs[0]])
         total = np.concatenate([np.repeat(ms, count) + self.time_ms[row], direct])
         item = np.concatenate([self.facility[row], pairs[1]])
         near = np.flatnonzero(total <= self.limit_ms)
-        chosen = near[best(door[near], total[near], item[near], self.k)]
+        chosen = near[select_k_nearest_per_group(door[near], total[near], item[near], self.k)]
         time = np.full((len(doors), self.k), UNREACHED, np.int32)
         which = np.full((len(doors), self.k), -1, np.int32)
         rank = np.arange(len(chosen)) - np.searchsorted(door[chosen], door[chosen])
@@ -311,23 +320,23 @@ def several(
     """
     if k < 1:
         raise BadQuestion(f"要找最近的 {k} 个设施，至少要一个")
-    limit_ms = limit_in_ms(limit_s)
-    starts = starts_of(cost, points, towards=True)
+    limit_ms = convert_limit_to_ms(limit_s)
+    starts = list_search_starts(cost, points, towards=True)
     rows: list[tuple[Ints, Ints, Ints]] = []
-    for number, node, ms in one_by_one(cost, starts, limit_ms):
+    for number, node, ms in search_from_each_start(cost, starts, limit_ms):
         rows.append((node, ms.astype(np.int64), np.full(len(node), number)))
     empty = np.empty(0, np.int64)
     node, ms_all, item = (
         np.concatenate([empty, *column]) for column in (zip(*rows, strict=True) if rows else [()] * 3)
     )
-    chosen = best(node, ms_all, item, k)
+    chosen = select_k_nearest_per_group(node, ms_all, item, k)
     indptr = np.searchsorted(node[chosen], np.arange(cost.net.size + 1))
     return Several(cost, limit_ms, k, points, indptr, ms_all[chosen], item[chosen])
 
 
-def starts_of(cost: Costs, points: Snap, *, towards: bool) -> list[Start]:
+def list_search_starts(cost: Costs, points: Snap, *, towards: bool) -> list[SearchStarts]:
     """Return the starting junctions and times of one search for each snapped point."""
-    who, node, ms = entries(cost, points, footing(cost, points), towards=towards)
+    who, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=towards)
     order = np.argsort(who, kind="stable")
     cut = np.searchsorted(who[order], np.arange(1, len(points)))
     return list(zip(np.split(node[order], cut), np.split(ms[order], cut), strict=True)) if len(points) else []

@@ -11,10 +11,19 @@ import scipy
 import shapely
 from numpy.typing import NDArray
 
-from mulin.engines.reach.chains import contract
-from mulin.engines.reach.edits import Edit, Outcome, apply
+from mulin.engines.reach.chains import contract_segments
+from mulin.engines.reach.edits import Edit, Outcome, apply_map_edits
 from mulin.engines.reach.errors import NoWays
-from mulin.engines.reach.ways import BARRIERS, BREAKS, STOPS, RawWays, Spot, Way, metres_per_degree, straight_mm
+from mulin.engines.reach.ways import (
+    BARRIERS,
+    EDGE_SPLITTING_FLAGS,
+    OBSTACLE_SPOTS,
+    RawWays,
+    Spot,
+    Way,
+    compute_distance_mm,
+    metres_per_degree,
+)
 
 Ints = NDArray[np.int64]
 Index = NDArray[np.int32]
@@ -43,7 +52,7 @@ class Topology:
 
 
 @dataclass(frozen=True)
-class Station:
+class MidEdgeJunction:
     """A junction that a what-if link adds in the middle of an edge, with its position on that edge."""
 
     node: int
@@ -92,7 +101,7 @@ class Network:
     length_mm: Ints
     component: Ints
     outcomes: tuple[Outcome, ...] = ()
-    stations: tuple[Station, ...] = ()
+    stations: tuple[MidEdgeJunction, ...] = ()
     links_from: int | None = None
 
     @property
@@ -193,18 +202,18 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
         No way has two different points.
 
     """
-    raw, outcomes = apply(raw, edits)
+    raw, outcomes = apply_map_edits(raw, edits)
     at = raw.steps()
     a, b = raw.refs[at], raw.refs[at + 1]
     way = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))[at]
     length = raw.length_mm[at]
     given = length > 0
-    length = np.where(given, length, straight_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b]))
+    length = np.where(given, length, compute_distance_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b]))
     real = a != b
     if not real.any():
         raise NoWays("路网里没有一段能走的路")
     a, b, way, length = a[real], b[real], way[real], length[real]
-    chains = contract(a, b, _kept(raw, a, b, way))
+    chains = contract_segments(a, b, _find_required_junctions(raw, a, b, way))
     junctions, ends = np.unique(np.concatenate([chains.tail, chains.head]), return_inverse=True)
     u, v = ends[: len(chains.tail)], ends[len(chains.tail) :]
     order, forward = chains.order, chains.forward
@@ -218,15 +227,15 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
         np.where(forward, b[order], a[order]),
         way[order],
         length[order],
-        components(u, v, len(junctions)),
+        label_connected_components(u, v, len(junctions)),
         outcomes,
     )
 
 
-def _kept(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArray[np.bool_]:
+def _find_required_junctions(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArray[np.bool_]:
     """Return the points that must stay junctions: gates, kerbs, and the ends of stairs."""
-    keep: NDArray[np.bool_] = (raw.spot & int(STOPS)) > 0
-    kind = raw.flags[way] & int(BREAKS)
+    keep: NDArray[np.bool_] = (raw.spot & int(OBSTACLE_SPOTS)) > 0
+    kind = raw.flags[way] & int(EDGE_SPLITTING_FLAGS)
     low, high = np.full(len(keep), 2**31), np.full(len(keep), -1)
     for ends in (a, b):
         np.minimum.at(low, ends, kind)
@@ -235,7 +244,7 @@ def _kept(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArray[np.bool_]:
     return keep | (low < high)
 
 
-def components(u: Ints, v: Ints, size: int) -> Ints:
+def label_connected_components(u: Ints, v: Ints, size: int) -> Ints:
     """Return each junction's connected component, numbered from the largest, shape (N,)."""
     _, label = scipy.sparse.csgraph.connected_components(
         scipy.sparse.coo_array((np.ones(len(u), np.int8), (u, v)), shape=(size, size)), directed=False

@@ -13,7 +13,7 @@ import osmium.osm
 from numpy.typing import NDArray
 
 from mulin.engines.reach.errors import BadExtract, NoWays
-from mulin.engines.reach.ways import BARRIERS, NO_HEIGHT, RawWays, Tags, spot_flags, way_flags
+from mulin.engines.reach.ways import BARRIERS, NO_HEIGHT, RawWays, Tags, parse_point_flags, parse_way_flags
 
 Ints = NDArray[np.int64]
 Box = tuple[int, int, int, int]
@@ -42,14 +42,14 @@ def read_osm(path: Path, box: Box | None = None, progress: Progress | None = Non
     """
     if not path.is_file():
         raise BadExtract(f"找不到文件 {path.name}")
-    raw = _read(path, progress, box).filter_by_box(box).to_raw_ways()
+    raw = _parse_osm_file(path, progress, box).filter_by_box(box).to_raw_ways()
     if not (raw.flags & int(BARRIERS) == 0).any():
         raise NoWays(f"{path.name} 里没有可以步行的路" + ("（所选范围内）" if box else ""))
     return raw
 
 
 @dataclass
-class Found:
+class ParsedWays:
     """The ways and tagged points read from an OpenStreetMap file.
 
     Parameters
@@ -77,7 +77,7 @@ class Found:
     names: tuple[str, ...]
     spots: dict[int, tuple[int, int]]
 
-    def filter_by_box(self, box: Box | None) -> Found:
+    def filter_by_box(self, box: Box | None) -> ParsedWays:
         """Keep the ways that have at least two known points, one of them in the box; unknown points are dropped."""
         known = self.xs != _UNKNOWN
         near = known
@@ -126,16 +126,16 @@ class Found:
         )
 
 
-def _spot(tags: Tags) -> tuple[int, int] | None:
-    flag, height = spot_flags(tags), _height(tags.get("ele", ""))
+def _parse_point_tags(tags: Tags) -> tuple[int, int] | None:
+    flag, height = parse_point_flags(tags), _parse_height_cm(tags.get("ele", ""))
     return (flag, height) if flag or height != NO_HEIGHT else None
 
 
-def _touches(points: list[tuple[int, int, int]], box: Box | None) -> bool:
+def _has_point_in_box(points: list[tuple[int, int, int]], box: Box | None) -> bool:
     return box is None or any(box[0] <= x <= box[2] and box[1] <= y <= box[3] for _ref, x, y in points)
 
 
-def _read(path: Path, progress: Progress | None, box: Box | None = None) -> Found:
+def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = None) -> ParsedWays:
     """Read the ways that touch the box, and all tagged points, from any file format that pyosmium knows."""
     ids, xs, ys = list[int](), list[int](), list[int]()
     count, flags, way_ids, name = list[int](), list[int](), list[int](), list[int]()
@@ -145,15 +145,15 @@ def _read(path: Path, progress: Progress | None, box: Box | None = None) -> Foun
     try:
         for item in osmium.FileProcessor(str(path), kinds).with_locations().with_filter(keys):
             if isinstance(item, osmium.osm.Node):
-                told = _spot(item.tags)
+                told = _parse_point_tags(item.tags)
                 if told is not None:
                     spots[item.id] = told
             elif isinstance(item, osmium.osm.Way):
-                flag = way_flags(item.tags)
+                flag = parse_way_flags(item.tags)
                 if flag is None:
                     continue
                 points = [(node.ref, node.x, node.y) for node in item.nodes]
-                if not _touches(points, box):  # a province would not fit into memory
+                if not _has_point_in_box(points, box):  # a province would not fit into memory
                     continue
                 ids += [point[0] for point in points]
                 xs += [point[1] for point in points]
@@ -166,7 +166,7 @@ def _read(path: Path, progress: Progress | None, box: Box | None = None) -> Foun
                     progress(len(flags))
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
         raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error
-    return Found(
+    return ParsedWays(
         ids=np.array(ids, np.int64),
         xs=np.array(xs, np.int64),
         ys=np.array(ys, np.int64),
@@ -184,7 +184,7 @@ _NODES = ("highway", "barrier", "kerb", "ele")
 _WAYS = ("highway", "barrier", "waterway", "natural")
 
 
-def _height(text: str | None) -> int:
+def _parse_height_cm(text: str | None) -> int:
     try:
         metres = float(text) if text else float("nan")
     except ValueError:

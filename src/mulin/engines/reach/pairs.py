@@ -8,9 +8,14 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin.engines.reach.costs import BLOCKED, UNREACHED, Costs
-from mulin.engines.reach.nearest import entries, limit_in_ms, starts_of, whole_seconds
-from mulin.engines.reach.search import one_by_one
-from mulin.engines.reach.snap import Snap, footing, together, within_edge
+from mulin.engines.reach.nearest import (
+    convert_limit_to_ms,
+    find_network_entries,
+    list_search_starts,
+    round_up_to_seconds,
+)
+from mulin.engines.reach.search import search_from_each_start
+from mulin.engines.reach.snap import Snap, compute_access_costs, compute_same_edge_times, find_pairs_on_same_edge
 
 Ints = NDArray[np.int64]
 
@@ -56,13 +61,15 @@ def many_to_many(
         The limit is not between 1 second and 12 hours.
 
     """
-    limit_ms = limit_in_ms(limit_s)
+    limit_ms = convert_limit_to_ms(limit_s)
     along = len(a) <= len(b)
     few, many = (a, b) if along else (b, a)
-    who, node, ms = entries(cost, many, footing(cost, many), towards=along)
+    who, node, ms = find_network_entries(cost, many, compute_access_costs(cost, many), towards=along)
     row = np.full(cost.net.size, BLOCKED, np.int64)
     left, right, total = [], [], []
-    for number, reached, time in one_by_one(cost, starts_of(cost, few, towards=not along), limit_ms, towards=not along):
+    for number, reached, time in search_from_each_start(
+        cost, list_search_starts(cost, few, towards=not along), limit_ms, towards=not along
+    ):
         row[reached] = time
         sums = row[node] + ms
         near = np.flatnonzero(sums <= limit_ms)
@@ -71,9 +78,9 @@ def many_to_many(
         total.append(sums[near])
         # Reset only what this search touched, so that one array serves all searches.
         row[reached] = BLOCKED
-    doors, goals = footing(cost, a), footing(cost, b)
-    pairs = together(a, b)
-    direct = within_edge(a, doors, b, goals, pairs)
+    doors, goals = compute_access_costs(cost, a), compute_access_costs(cost, b)
+    pairs = find_pairs_on_same_edge(a, b)
+    direct = compute_same_edge_times(a, doors, b, goals, pairs)
     sides = (left, right) if along else (right, left)
     i, j = (np.concatenate([np.empty(0, np.int64), *side, end]) for side, end in zip(sides, pairs, strict=True))
     t = np.concatenate([np.empty(0, np.int64), *total, direct])
@@ -81,4 +88,4 @@ def many_to_many(
     order = order[t[order] <= min(limit_ms, UNREACHED - 1)]
     fresh = (np.diff(i[order], prepend=-1) != 0) | (np.diff(j[order], prepend=-1) != 0)
     order = order[fresh]
-    return Pairs((len(a), len(b)), i[order], j[order], whole_seconds(t[order]))
+    return Pairs((len(a), len(b)), i[order], j[order], round_up_to_seconds(t[order]))

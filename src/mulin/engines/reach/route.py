@@ -8,12 +8,12 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin.engines.reach.costs import BLOCKED, UNREACHED, Costs, costs
-from mulin.engines.reach.nearest import LONGEST_S, Reach, door_times, nearest
-from mulin.engines.reach.snap import Snap, footing
+from mulin.engines.reach.nearest import MAX_LIMIT_S, Reach, compute_door_times, nearest
+from mulin.engines.reach.snap import Snap, compute_access_costs
 from mulin.engines.reach.ways import NO_HEIGHT, Spot, Way
 
 Ints = NDArray[np.int64]
-Piece = tuple[int, int, int]  # segment, from mm, to mm (measured from its a; falling = walked backwards)
+SegmentSpan = tuple[int, int, int]  # segment, from mm, to mm (measured from its a; falling = walked backwards)
 CROSSINGS = Spot.SIGNALS | Spot.MARKED | Spot.UNMARKED
 
 
@@ -93,16 +93,18 @@ def explain(reach: Reach, door: Snap, need: str, name: str = "", facility_name: 
     """
     number = reach.index(need)
     name = name or need
-    time, which, first = door_times(reach, number, door, footing(reach.cost, door))
+    time, which, first = compute_door_times(reach, number, door, compute_access_costs(reach.cost, door))
     if time[0] == UNREACHED:
-        return _no_way(reach, number, door, name)
+        return _explain_unreachable(reach, number, door, name)
     goal = reach.places[number].take([int(which[0])])
-    pieces = walk(reach, number, door, goal, int(first[0]))
+    pieces = trace_route_segments(reach, number, door, goal, int(first[0]))
     place = f"{facility_name}（{name}）" if facility_name else f"最近的{name}"
-    return _told(reach.cost, (door, goal, pieces), int(which[0]), int(time[0]), place)
+    return _describe_route(reach.cost, (door, goal, pieces), int(which[0]), int(time[0]), place)
 
 
-def _told(cost: Costs, way: tuple[Snap, Snap, list[Piece]], facility: int, ms: int, place: str) -> Route:
+def _describe_route(
+    cost: Costs, way: tuple[Snap, Snap, list[SegmentSpan]], facility: int, ms: int, place: str
+) -> Route:
     door, goal, pieces = way
     net = cost.net
     flags = net.raw.flags[net.seg_way]
@@ -131,22 +133,22 @@ def _told(cost: Costs, way: tuple[Snap, Snap, list[Piece]], facility: int, ms: i
         climb_m=climb // 100,
         crossings=crossings,
         off_m=off // 1000,
-        points=_line(cost, door, goal, pieces),
-        legs=_legs(cost, pieces),
+        points=_build_route_polyline(cost, door, goal, pieces),
+        legs=_group_spans_into_legs(cost, pieces),
         obstacle=None,
         sentence="，".join([f"到{place}步行约 {minutes} 分钟", f"{total:,} 米", *extra]) + "。",
     )
 
 
-def walk(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[Piece]:
+def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[SegmentSpan]:
     """Return the segment spans walked from a home's snapped position to the facility's."""
     cost, net = reach.cost, reach.cost.net
     here = int(door.segment[0]), int(door.along_mm[0])
     there = int(goal.segment[0]), int(goal.along_mm[0])
     if first < 0:
-        return _between(cost, here, there)
+        return _list_spans_between(cost, here, there)
     parent, _ = reach.tree(number)
-    pieces = _to_node(cost, int(door.edge[0]), here, first)
+    pieces = _trace_to_junction(cost, int(door.edge[0]), here, first)
     node, topology, edges = first, net.topology, len(net.u)
     while parent[node] >= 0:
         ahead = int(parent[node])
@@ -159,11 +161,13 @@ def walk(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[
         whole = [(seg, 0, int(net.length_mm[seg])) for seg in run]
         pieces += whole if arc < edges else [(seg, end, begin) for seg, begin, end in reversed(whole)]
         node = ahead
-    back = _to_node(cost, int(goal.edge[0]), there, node, towards=True)
+    back = _trace_to_junction(cost, int(goal.edge[0]), there, node, towards=True)
     return pieces + [(seg, end, begin) for seg, begin, end in reversed(back)]
 
 
-def _to_node(cost: Costs, edge: int, here: tuple[int, int], node: int, *, towards: bool = False) -> list[Piece]:
+def _trace_to_junction(
+    cost: Costs, edge: int, here: tuple[int, int], node: int, *, towards: bool = False
+) -> list[SegmentSpan]:
     """Return the cheapest spans from a position on an edge to a junction at its end or added on it."""
     net = cost.net
     first, last = int(net.seg_start[edge]), int(net.seg_start[edge + 1])
@@ -172,11 +176,11 @@ def _to_node(cost: Costs, edge: int, here: tuple[int, int], node: int, *, toward
         (last - 1, int(net.length_mm[last - 1])) if net.v[edge] == node else None,
         *((s.segment, s.along_mm) for s in net.stations if s.node == node and s.edge == edge),
     ]
-    ways = [_between(cost, here, end) for end in ends if end is not None]
-    return min(ways, key=lambda pieces: cost_of(cost, pieces, towards=towards))
+    ways = [_list_spans_between(cost, here, end) for end in ends if end is not None]
+    return min(ways, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
 
 
-def cost_of(cost: Costs, pieces: list[Piece], *, towards: bool = False) -> int:
+def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = False) -> int:
     """Return the milliseconds needed to walk the segment spans, or to walk them backwards if `towards`."""
     total = 0
     for seg, begin, end in pieces:
@@ -186,29 +190,31 @@ def cost_of(cost: Costs, pieces: list[Piece], *, towards: bool = False) -> int:
     return total
 
 
-def _between(cost: Costs, here: tuple[int, int], there: tuple[int, int]) -> list[Piece]:
+def _list_spans_between(cost: Costs, here: tuple[int, int], there: tuple[int, int]) -> list[SegmentSpan]:
     if here > there:
-        return [(seg, end, begin) for seg, begin, end in reversed(_between(cost, there, here))]
+        return [(seg, end, begin) for seg, begin, end in reversed(_list_spans_between(cost, there, here))]
     run = range(here[0], there[0] + 1)
     length = cost.net.length_mm
     return [(seg, here[1] if seg == here[0] else 0, there[1] if seg == there[0] else int(length[seg])) for seg in run]
 
 
-def _place(cost: Costs, segment: int, along_mm: int) -> tuple[int, int]:
+def _interpolate_position(cost: Costs, segment: int, along_mm: int) -> tuple[int, int]:
     net = cost.net
     a, b, length = net.seg_a[segment], net.seg_b[segment], max(int(net.length_mm[segment]), 1)
     return tuple(int(axis[a]) + int(axis[b] - axis[a]) * along_mm // length for axis in (net.raw.lon7, net.raw.lat7))  # type: ignore[return-value]
 
 
-def _line(cost: Costs, door: Snap, goal: Snap, pieces: list[Piece]) -> tuple[tuple[int, int], ...]:
+def _build_route_polyline(
+    cost: Costs, door: Snap, goal: Snap, pieces: list[SegmentSpan]
+) -> tuple[tuple[int, int], ...]:
     points = [(int(door.lon7[0]), int(door.lat7[0]))]
     for seg, begin, end in pieces:
-        points += [_place(cost, seg, begin), _place(cost, seg, end)]
+        points += [_interpolate_position(cost, seg, begin), _interpolate_position(cost, seg, end)]
     points.append((int(goal.lon7[0]), int(goal.lat7[0])))
     return tuple(point for index, point in enumerate(points) if index == 0 or point != points[index - 1])
 
 
-def _legs(cost: Costs, pieces: list[Piece]) -> tuple[Leg, ...]:
+def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg, ...]:
     net, raw = cost.net, cost.net.raw
     found: list[tuple[str, str, int, float, float]] = []
     for seg, begin, end in pieces:
@@ -225,12 +231,12 @@ def _legs(cost: Costs, pieces: list[Piece]) -> tuple[Leg, ...]:
             found.append((name, kind, abs(end - begin), bearing, bearing))
     legs = []
     for index, (name, kind, mm, bearing, _) in enumerate(found):
-        turn = _turn(bearing - found[index - 1][4]) if index else ""
+        turn = _describe_turn(bearing - found[index - 1][4]) if index else ""
         legs.append(Leg(name, kind, -(-mm // 1000), turn))
     return tuple(legs)
 
 
-def _turn(degrees: float) -> str:
+def _describe_turn(degrees: float) -> str:
     angle = (degrees + 180) % 360 - 180
     if abs(angle) < 45:
         return "直行"
@@ -239,7 +245,7 @@ def _turn(degrees: float) -> str:
     return "右转" if angle > 0 else "左转"
 
 
-def _no_way(reach: Reach, number: int, door: Snap, name: str) -> Route:
+def _explain_unreachable(reach: Reach, number: int, door: Snap, name: str) -> Route:
     """Explain why no facility is in reach: the home is off the network, none exists, an obstacle, or distance."""
     minutes = reach.limit_ms // 60000
     obstacle = None
@@ -248,12 +254,12 @@ def _no_way(reach: Reach, number: int, door: Snap, name: str) -> Route:
     elif not len(reach.places[number]):
         sentence = f"还没有登记{name}。"
     else:
-        obstacle = _in_the_way(reach, number, door)
+        obstacle = _find_blocking_obstacle(reach, number, door)
         sentence = f"{minutes} 分钟内走不到{name}" + (f"：路上{obstacle.sentence}。" if obstacle else "。")
     return Route(-1, -1, -1, 0, 0, 0, 0, (), (), obstacle, sentence)
 
 
-def _in_the_way(reach: Reach, number: int, door: Snap) -> Obstacle | None:
+def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle | None:
     """Route a walker whom nothing stops, and return the first obstacle on that route for the real walker."""
     cost = reach.cost
     bold = replace(
@@ -273,16 +279,16 @@ def _in_the_way(reach: Reach, number: int, door: Snap) -> Obstacle | None:
         shut=np.zeros(cost.net.size, bool),
     )
     # Only a way that would fit into the limit makes an obstacle the reason.
-    limit_s = min(max(reach.limit_ms // 1000, 1), LONGEST_S)
+    limit_s = min(max(reach.limit_ms // 1000, 1), MAX_LIMIT_S)
     easy = nearest(free, {"": reach.places[number]}, limit_s)
-    time, which, first = door_times(easy, 0, door, footing(free, door))
+    time, which, first = compute_door_times(easy, 0, door, compute_access_costs(free, door))
     if time[0] == UNREACHED:
         return None
-    pieces = walk(easy, 0, door, reach.places[number].take([int(which[0])]), int(first[0]))
-    return _first_stop(cost, pieces)
+    pieces = trace_route_segments(easy, 0, door, reach.places[number].take([int(which[0])]), int(first[0]))
+    return _find_first_obstacle(cost, pieces)
 
 
-def _first_stop(cost: Costs, pieces: list[Piece]) -> Obstacle | None:
+def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | None:
     net, raw = cost.net, cost.net.raw
     shut = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     for index, (seg, begin, end) in enumerate(pieces):
@@ -296,7 +302,7 @@ def _first_stop(cost: Costs, pieces: list[Piece]) -> Obstacle | None:
                 kind, sentence = "works", "有一段路封闭了"
             else:
                 kind, sentence = "steep", "有一段坡太陡"
-            return Obstacle(kind, sentence, *_place(cost, seg, (begin + end) // 2))
+            return Obstacle(kind, sentence, *_interpolate_position(cost, seg, (begin + end) // 2))
         far = int(net.seg_b[seg] if end >= begin else net.seg_a[seg])
         if index + 1 < len(pieces) and far in shut:
             spot = int(raw.spot[far])

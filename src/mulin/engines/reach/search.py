@@ -12,10 +12,12 @@ from mulin.engines.reach.costs import UNREACHED, Costs
 
 Ints = NDArray[np.int64]
 Times = NDArray[np.int32]
-Start = tuple[Ints, Ints]  # junctions, and milliseconds at which the search enters each
+SearchStarts = tuple[Ints, Ints]  # junctions, and milliseconds at which the search enters each
 
 
-def labels(cost: Costs, starts: Sequence[Start], limit_ms: int, *, towards: bool = True) -> list[Times]:
+def compute_junction_times(
+    cost: Costs, starts: Sequence[SearchStarts], limit_ms: int, *, towards: bool = True
+) -> list[Times]:
     """Return the least milliseconds from each set of starting points to every junction.
 
     Parameters
@@ -33,7 +35,7 @@ def labels(cost: Costs, starts: Sequence[Start], limit_ms: int, *, towards: bool
         `UNREACHED` beyond the limit.
 
     """
-    graph = with_starts(cost.goal_graph if towards else cost.start_graph, starts)
+    graph = add_virtual_sources(cost.goal_graph if towards else cost.start_graph, starts)
     size = cost.net.size
     answer = scipy.sparse.csgraph.dijkstra(graph, indices=np.arange(size, size + len(starts)), limit=limit_ms + 1.0)
     rows = []
@@ -46,7 +48,7 @@ def labels(cost: Costs, starts: Sequence[Start], limit_ms: int, *, towards: bool
     return rows
 
 
-def with_starts(graph: scipy.sparse.csr_array, starts: Sequence[Start]) -> scipy.sparse.csr_array:
+def add_virtual_sources(graph: scipy.sparse.csr_array, starts: Sequence[SearchStarts]) -> scipy.sparse.csr_array:
     """Return the graph with one virtual source node added for each set of starting points.
 
     An arc to a start costs one millisecond more than its entry, for a stored zero is easily lost in a sparse matrix.
@@ -65,8 +67,8 @@ def with_starts(graph: scipy.sparse.csr_array, starts: Sequence[Start]) -> scipy
     return scipy.sparse.csr_array((np.concatenate(data), np.concatenate(indices), np.concatenate(indptr)), shape=shape)
 
 
-def one_by_one(
-    cost: Costs, starts: Sequence[Start], limit_ms: int, *, towards: bool = True
+def search_from_each_start(
+    cost: Costs, starts: Sequence[SearchStarts], limit_ms: int, *, towards: bool = True
 ) -> Iterator[tuple[int, Ints, Times]]:
     """Search from each set of starting points separately, yielding only the junctions it reaches.
 
@@ -104,7 +106,9 @@ def one_by_one(
         for some in (members[begin : begin + batch] for begin in range(0, len(members), batch)):
             begun = [(np.searchsorted(inside, node), initial) for _, node, initial in some]
             goals = np.arange(len(inside), len(inside) + len(some))
-            answer = scipy.sparse.csgraph.dijkstra(with_starts(local, begun), indices=goals, limit=limit_ms + 1.0)
+            answer = scipy.sparse.csgraph.dijkstra(
+                add_virtual_sources(local, begun), indices=goals, limit=limit_ms + 1.0
+            )
             for (number, _, _), line in zip(some, np.atleast_2d(answer), strict=True):
                 reached = np.flatnonzero(np.isfinite(line[: len(inside)]))
                 yield number, inside[reached], (line[reached] - 1).astype(np.int32)

@@ -9,7 +9,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.reach.costs import BLOCKED, Costs
 from mulin.engines.reach.errors import BadPlace
-from mulin.engines.reach.feet import between, feet
+from mulin.engines.reach.feet import find_crossed_barriers, project_onto_segments
 from mulin.engines.reach.network import Network
 from mulin.engines.reach.ways import Way
 
@@ -108,14 +108,14 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
         raise BadPlace(f"经度有 {len(x7)} 个，纬度有 {len(y7)} 个，对不上")
     if len(x7) and (np.abs(x7).max() > 180 * 10**7 or np.abs(y7).max() > 85 * 10**7):
         raise BadPlace("有的点的经纬度不在地球上，单位应为千万分之一度")
-    foot = feet(net, x7, y7).nearest()
+    foot = project_onto_segments(net, x7, y7).nearest()
     segment, metres, share = foot.segment, foot.metres, foot.share
     attached = metres <= max_m
     across = np.zeros(len(x7), bool)
-    behind = np.flatnonzero(attached & (between(net, x7, y7, foot) > 0))
+    behind = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
     if len(behind):
-        other = feet(net, x7[behind], y7[behind], max_m)
-        stands = between(net, x7[behind], y7[behind], other)
+        other = project_onto_segments(net, x7[behind], y7[behind], max_m)
+        stands = find_crossed_barriers(net, x7[behind], y7[behind], other)
         attached[behind], across[behind] = False, True
         # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
         for allowed in (int(Way.WALL), 0):
@@ -136,7 +136,7 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     )
 
 
-def together(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
+def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     """Return every (home, facility) index pair whose two points lie on the same edge."""
     order = np.argsort(points.edge, kind="stable")
     edges = points.edge[order]
@@ -147,7 +147,7 @@ def together(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     return door, order[np.repeat(first, count) + place]
 
 
-def within_edge(doors: Snap, foot: Footing, points: Snap, goal: Footing, pairs: tuple[Ints, Ints]) -> Ints:
+def compute_same_edge_times(doors: Snap, foot: Footing, points: Snap, goal: Footing, pairs: tuple[Ints, Ints]) -> Ints:
     """Return the milliseconds from each home to a point along their common edge, off-way distances included."""
     d, p = pairs
     later = (points.segment[p] > doors.segment[d]) | (
@@ -157,7 +157,7 @@ def within_edge(doors: Snap, foot: Footing, points: Snap, goal: Footing, pairs: 
     return on_way + foot.offset_ms[d] + goal.offset_ms[p]
 
 
-def station_points(net: Network) -> Snap:
+def snap_mid_edge_junctions(net: Network) -> Snap:
     """Return the junctions that what-if links added inside edges, as points snapped to those edges."""
     columns = [[getattr(station, key) for station in net.stations] for key in ("edge", "segment", "along_mm")]
     edge, segment, along = (np.array(column, np.int64) for column in columns)
@@ -167,7 +167,7 @@ def station_points(net: Network) -> Snap:
 
 
 @dataclass(frozen=True)
-class Footing:
+class AccessCosts:
     """The times one walker needs between snapped points and the ends of their edges.
 
     Parameters
@@ -192,7 +192,7 @@ class Footing:
     back: Ints
 
 
-def footing(cost: Costs, points: Snap) -> Footing:
+def compute_access_costs(cost: Costs, points: Snap) -> AccessCosts:
     """Compute the times between snapped points and the ends of their edges; unattached points are blocked."""
     net = cost.net
     on = points.edge >= 0
@@ -202,7 +202,7 @@ def footing(cost: Costs, points: Snap) -> Footing:
     first, last = net.seg_start[edge], net.seg_start[edge + 1]
     ahead, back = cost.sum_ahead, cost.sum_back
     offset = np.where(on, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
-    return Footing(
+    return AccessCosts(
         back[segment] - back[first] + part_back + offset,
         ahead[last] - ahead[segment + 1] + rest_ahead + offset,
         ahead[segment] - ahead[first] + part_ahead + offset,

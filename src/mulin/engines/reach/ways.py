@@ -50,9 +50,9 @@ class Spot(IntFlag):
     SHUT = 64  # a barrier nobody on foot passes
 
 
-STOPS = Spot.KERB | Spot.GATE | Spot.NARROW | Spot.SHUT
+OBSTACLE_SPOTS = Spot.KERB | Spot.GATE | Spot.NARROW | Spot.SHUT
 BARRIERS = Way.WALL | Way.WATER
-BREAKS = Way.STEPS | Way.RAMP | Way.NO_WHEELS | Way.CLOSED
+EDGE_SPLITTING_FLAGS = Way.STEPS | Way.RAMP | Way.NO_WHEELS | Way.CLOSED
 
 _FOOT = frozenset({"footway", "path", "pedestrian", "steps", "living_street", "corridor", "platform", "crossing"})
 _ROAD = frozenset(
@@ -105,22 +105,22 @@ _WALLS = frozenset({"wall", "fence", "city_wall", "retaining_wall", "hedge"})
 _WATERS = frozenset({"river", "canal", "riverbank", "dock"})
 
 
-def way_flags(tags: Tags) -> int | None:
+def parse_way_flags(tags: Tags) -> int | None:
     """Return a way's flags from its OpenStreetMap tags, or None if it is neither walkable nor a barrier.
 
     Examples
     --------
-    >>> way_flags({"highway": "steps", "ramp:wheelchair": "yes"}) == Way.STEPS | Way.RAMP | Way.FOOTPATH
+    >>> parse_way_flags({"highway": "steps", "ramp:wheelchair": "yes"}) == Way.STEPS | Way.RAMP | Way.FOOTPATH
     True
-    >>> way_flags({"highway": "motorway"}) is None
+    >>> parse_way_flags({"highway": "motorway"}) is None
     True
-    >>> Way(way_flags({"waterway": "canal"}))
+    >>> Way(parse_way_flags({"waterway": "canal"}))
     <Way.WATER: 256>
 
     """
     highway = tags.get("highway", "")
     if not highway:
-        return _barrier(tags)
+        return _parse_barrier_flags(tags)
     foot = tags.get("foot", "")
     if highway in _FOOT:
         flags = int(Way.FOOTPATH)
@@ -141,19 +141,19 @@ def way_flags(tags: Tags) -> int | None:
     return flags
 
 
-def _barrier(tags: Tags) -> int | None:
+def _parse_barrier_flags(tags: Tags) -> int | None:
     if tags.get("barrier", "") in _WALLS:
         return int(Way.WALL)
     wet = tags.get("natural", "") == "water" or tags.get("waterway", "") in _WATERS
     return int(Way.WATER) if wet and tags.get("tunnel", "no") == "no" else None
 
 
-def spot_flags(tags: Tags) -> int:
+def parse_point_flags(tags: Tags) -> int:
     """Return a point's flags from its OpenStreetMap tags.
 
     Examples
     --------
-    >>> Spot(spot_flags({"highway": "crossing", "crossing": "traffic_signals"})) is Spot.SIGNALS
+    >>> Spot(parse_point_flags({"highway": "crossing", "crossing": "traffic_signals"})) is Spot.SIGNALS
     True
 
     """
@@ -276,7 +276,7 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
             raise BadTable(f"第 {number + 1} 条路的长度是负数")
         at = np.array([index[ref] for ref in listed])
         refs.extend(at.tolist())
-        lengths.extend(_spread(lon7[at], lat7[at], total))
+        lengths.extend(_distribute_way_length(lon7[at], lat7[at], total))
         start.append(len(refs))
         flags.append(int(way.get("flags", 0) or 0))  # type: ignore[call-overload]
         ids.append(int(way.get("id", number) or 0))  # type: ignore[call-overload]
@@ -319,15 +319,15 @@ def metres_per_degree(lat_deg: NDArray[np.float64]) -> tuple[NDArray[np.float64]
     return east, north
 
 
-def straight_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) -> Ints:
+def compute_distance_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) -> Ints:
     """Return the straight-line distance in millimetres between pairs of nearby points."""
     east, north = metres_per_degree((lat7 + lat7_to) / 2e7)
     return np.rint(np.hypot((lon7_to - lon7) * east, (lat7_to - lat7) * north) / 1e4).astype(np.int64)
 
 
-def _spread(lon7: Ints, lat7: Ints, total: int) -> list[int]:
+def _distribute_way_length(lon7: Ints, lat7: Ints, total: int) -> list[int]:
     if not total:
         return [0] * len(lon7)
-    straight = straight_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)
+    straight = compute_distance_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)
     share = np.cumsum(straight) / straight.sum() if straight.sum() else np.arange(1, len(lon7)) / (len(lon7) - 1)
     return [*np.diff(np.rint(np.concatenate([[0.0], share]) * total).astype(np.int64)).tolist(), 0]

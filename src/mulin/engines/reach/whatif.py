@@ -11,9 +11,9 @@ from numpy.typing import NDArray
 
 from mulin.engines.reach.costs import UNREACHED, Costs
 from mulin.engines.reach.errors import BadQuestion
-from mulin.engines.reach.nearest import Reach, entries
-from mulin.engines.reach.search import Start
-from mulin.engines.reach.snap import Snap, footing
+from mulin.engines.reach.nearest import Reach, find_network_entries
+from mulin.engines.reach.search import SearchStarts
+from mulin.engines.reach.snap import Snap, compute_access_costs
 
 Ints = NDArray[np.int64]
 Times = NDArray[np.int32]
@@ -95,30 +95,30 @@ def what_if(
         raise BadQuestion("前后不是同一张路网，不能这样比较")
     for key in {*(add or {}), *(remove or {})}:
         reach.index(key)
-    slower, faster = _arcs(reach.cost, after) if after is not reach.cost else ([], [])
+    slower, faster = _find_changed_arcs(reach.cost, after) if after is not reach.cost else ([], [])
     places, all_nodes, all_times = [], [], []
     for number, need in enumerate(reach.needs):
         fresh, gone = (add or {}).get(need), (remove or {}).get(need, ())
-        points = _points(reach.places[number], fresh, gone)
+        points = _update_facility_points(reach.places[number], fresh, gone)
         places.append(points)
         if points is reach.places[number] and after is reach.cost:
             nodes, time = np.empty(0, np.int64), np.empty(0, np.int32)
         elif after is reach.cost:
             # With the same costs everything hangs on the facility it walks to.
             lost = np.flatnonzero(np.isin(reach.tree(number)[1], gone)) if len(gone) else np.empty(0, np.int64)
-            seeds = _entries(after, points if fresh is None or len(gone) else fresh)
-            nodes, time = _settle(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
+            seeds = _find_facility_starts(after, points if fresh is None or len(gone) else fresh)
+            nodes, time = _recompute_changed_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
         else:
-            seeds = _entries(after, points)
-            lost = _lost(reach, number, seeds, slower)
-            seeds = _joined(seeds, _ends(reach.time_ms[number], after, lost, faster))
-            nodes, time = _settle(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
+            seeds = _find_facility_starts(after, points)
+            lost = _find_invalidated_junctions(reach, number, seeds, slower)
+            seeds = _concatenate_starts(seeds, _seed_from_faster_arcs(reach.time_ms[number], after, lost, faster))
+            nodes, time = _recompute_changed_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
         all_nodes.append(nodes)
         all_times.append(time)
     return Delta(reach, after, tuple(places), tuple(all_nodes), tuple(all_times))
 
 
-def _points(old: Snap, new: Snap | None, gone: Sequence[int]) -> Snap:
+def _update_facility_points(old: Snap, new: Snap | None, gone: Sequence[int]) -> Snap:
     if len(gone):
         wrong = [number for number in gone if not 0 <= number < len(old)]
         if wrong:
@@ -129,12 +129,12 @@ def _points(old: Snap, new: Snap | None, gone: Sequence[int]) -> Snap:
     return old if new is None else old.joined(new)
 
 
-def _entries(cost: Costs, points: Snap) -> Start:
-    _, node, ms = entries(cost, points, footing(cost, points), towards=True)
+def _find_facility_starts(cost: Costs, points: Snap) -> SearchStarts:
+    _, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=True)
     return node, ms
 
 
-def _arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
+def _find_changed_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
     """Return the search graph's arcs (row, column) that became slower and faster; a new link's count as faster."""
     topology, size = after.net.topology, before.net.size
     old = after.to_goal * 0 + UNREACHED
@@ -148,14 +148,16 @@ def _arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tupl
     )
 
 
-def _lost(reach: Reach, number: int, opened: Start, slower: Iterable[tuple[int, int]]) -> Ints:
+def _find_invalidated_junctions(
+    reach: Reach, number: int, opened: SearchStarts, slower: Iterable[tuple[int, int]]
+) -> Ints:
     """Return, in ascending order, the junctions whose shortest route no longer holds."""
     parent, _ = reach.tree(number)
     time, topology = reach.time_ms[number], reach.cost.net.topology
     least = np.full(len(time), UNREACHED, np.int64)
     old = opened[0] < len(time)
     np.minimum.at(least, opened[0][old], opened[1][old])
-    node, ms = _entries(reach.cost, reach.places[number])
+    node, ms = _find_facility_starts(reach.cost, reach.places[number])
     queue = node[(parent[node] < 0) & (ms == time[node]) & (least[node] > ms)].tolist()
     queue += [column for row, column in slower if column < len(parent) and parent[column] == row]
     lost: set[int] = set()
@@ -169,7 +171,7 @@ def _lost(reach: Reach, number: int, opened: Start, slower: Iterable[tuple[int, 
     return np.array(sorted(lost), np.int64)
 
 
-def _ends(time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int]]) -> Start:
+def _seed_from_faster_arcs(time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int]]) -> SearchStarts:
     """Return search starts at the far ends of faster arcs that leave a junction whose time is still valid."""
     kept = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
     kept[lost] = False
@@ -178,11 +180,11 @@ def _ends(time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int
     return column, time[row].astype(np.int64) + after.to_goal[slot]
 
 
-def _joined(one: Start, other: Start) -> Start:
+def _concatenate_starts(one: SearchStarts, other: SearchStarts) -> SearchStarts:
     return np.concatenate([one[0], other[0]]), np.concatenate([one[1], other[1]])
 
 
-def _rim(time: Times, after: Costs, lost: Ints) -> Start:
+def _seed_from_valid_neighbours(time: Times, after: Costs, lost: Ints) -> SearchStarts:
     """Return search starts at the invalidated junctions that have a neighbour whose time is still valid."""
     topology = after.net.topology
     count = np.diff(topology.indptr)[lost]
@@ -192,20 +194,22 @@ def _rim(time: Times, after: Costs, lost: Ints) -> Start:
     return np.repeat(lost, count), ms
 
 
-def _settle(after: Costs, before: Times, lost: Ints, seeds: Start, limit: int) -> tuple[Ints, Times]:
+def _recompute_changed_times(
+    after: Costs, before: Times, lost: Ints, seeds: SearchStarts, limit: int
+) -> tuple[Ints, Times]:
     """Search again from the seeds and the invalidated area's border; return changed junctions and their times."""
     old = np.concatenate([before, np.full(after.net.size - len(before), UNREACHED, np.int32)])
     time = old.copy()
     time[lost] = UNREACHED
-    node, ms = _joined(seeds, _rim(time, after, lost))
+    node, ms = _concatenate_starts(seeds, _seed_from_valid_neighbours(time, after, lost))
     near = ms <= limit
     node, ms = node[near], ms[near]
-    _walk(after, time, list(zip(ms.tolist(), node.tolist(), strict=True)), limit)
+    _run_dijkstra_in_place(after, time, list(zip(ms.tolist(), node.tolist(), strict=True)), limit)
     nodes = np.flatnonzero(time != old)
     return nodes, time[nodes]
 
 
-def _walk(after: Costs, time: Times, heap: list[tuple[int, int]], limit: int) -> None:
+def _run_dijkstra_in_place(after: Costs, time: Times, heap: list[tuple[int, int]], limit: int) -> None:
     """Run Dijkstra's search in plain Python: a change touches few junctions, and SciPy would fill whole rows."""
     topology = after.net.topology
     # A junction has about three ways, too few for NumPy's calls; an array's `data` gives plain integers.

@@ -34,7 +34,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
         wanted = sum(sizes[name] for name in room) + left
         lack = {name: counts[name] * wanted - sizes[name] * whole for name in room}
         given = {name: min(room[name], max(0, lack[name] // whole)) for name in room}
-        given = _within(given, left)
+        given = _cap_allocations(given, left)
         if not any(given.values()):
             first = max(room, key=lambda name: (lack[name], counts[name], name))
             given = {first: 1}
@@ -44,7 +44,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
     return sizes
 
 
-def _within(given: Mapping[str, int], left: int) -> dict[str, int]:
+def _cap_allocations(given: Mapping[str, int], left: int) -> dict[str, int]:
     """Trim the allocations, serving the largest first, so that their sum does not exceed `left`."""
     kept = {}
     for name in sorted(given, key=lambda name: (-given[name], name)):

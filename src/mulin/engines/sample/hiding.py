@@ -42,28 +42,28 @@ def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | No
     """
     hidden = {(r, c) for r, row in enumerate(table) for c, count in enumerate(row) if 0 < count < k}
     while True:
-        loose = next(_loose(table, hidden, k), None)
+        loose = next(_iter_exposed_cells(table, hidden, k), None)
         if loose is None:
             break
-        more = _partner(table, hidden, *loose)
+        more = _choose_complementary_cell(table, hidden, *loose)
         if more is None:
             return None
         hidden.add(more)
     return [[(r, c) in hidden for c in range(len(row))] for r, row in enumerate(table)]
 
 
-def _loose(table: Sequence[Sequence[int]], hidden: set[Cell], k: int) -> Iterator[tuple[Cell, str]]:
+def _iter_exposed_cells(table: Sequence[Sequence[int]], hidden: set[Cell], k: int) -> Iterator[tuple[Cell, str]]:
     """Yield each suppressed cell that the totals would reveal, with where another cell must be suppressed."""
     for r, c in sorted(hidden):
         if sum(table[r][other] for row, other in hidden if row == r) < k:
             yield (r, c), "row"
         elif sum(table[other][c] for other, column in hidden if column == c) < k:
             yield (r, c), "column"
-        elif not _on_a_path(hidden, (r, c)):
+        elif not _is_on_suppressed_cycle(hidden, (r, c)):
             yield (r, c), "path"
 
 
-def _on_a_path(hidden: set[Cell], cell: Cell) -> bool:
+def _is_on_suppressed_cycle(hidden: set[Cell], cell: Cell) -> bool:
     """Return whether other suppressed cells connect a cell's row to its column."""
     rows, columns, grown = {cell[0]}, set[int](), True
     others = hidden - {cell}
@@ -75,7 +75,9 @@ def _on_a_path(hidden: set[Cell], cell: Cell) -> bool:
     return cell[1] in columns
 
 
-def _partner(table: Sequence[Sequence[int]], hidden: set[Cell], loose: Cell, where: str) -> Cell | None:
+def _choose_complementary_cell(
+    table: Sequence[Sequence[int]], hidden: set[Cell], loose: Cell, where: str
+) -> Cell | None:
     """Return the next cell to suppress: the smallest non-zero one in the row or column, or one closing a cycle."""
     free = [
         (r, c)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from mulin.engines.sample.weighing import MILLION
 
 Z = 1.959964  # 95 of 100 samples
-FEWEST = 30  # effective answers under which an interval would promise too much
+MIN_EFFECTIVE_ANSWERS = 30  # effective answers under which an interval would promise too much
 
 
 @dataclass(frozen=True)
@@ -73,5 +73,5 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
         min(permille, math.floor(low * 1000)),
         max(permille, math.ceil(high * 1000)),
         points,
-        sure=effective >= FEWEST,
+        sure=effective >= MIN_EFFECTIVE_ANSWERS,
     )

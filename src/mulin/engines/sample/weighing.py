@@ -9,7 +9,7 @@ import numpy as np
 
 MILLION = 1_000_000
 ROUNDS = 200
-CLOSE = 1e-9
+TOLERANCE = 1e-9
 LIGHTEST, HEAVIEST = 0.25, 4.0  # of the mean weight
 
 
@@ -63,7 +63,7 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
         return Weights((), 0, 0, 1000, 0)
     weights = np.asarray(base, dtype=np.float64)
     weights *= count / weights.sum()
-    known = [_targets(groups, people) for groups, people in margins]
+    known = [_compute_raking_targets(groups, people) for groups, people in margins]
     for _round in range(ROUNDS):
         worst = 0.0
         for members, wanted in known:
@@ -71,19 +71,19 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
             factor = np.divide(wanted, have, out=np.ones_like(wanted), where=have > 0)
             weights *= factor[members]
             worst = max(worst, float(np.abs(factor - 1).max(initial=0)))
-        if worst < CLOSE:
+        if worst < TOLERANCE:
             break
     cut = np.clip(weights, LIGHTEST, HEAVIEST)
-    trimmed = int((np.abs(cut - weights) > CLOSE).sum())
+    trimmed = int((np.abs(cut - weights) > TOLERANCE).sum())
     # Trimming changed the total, so scale back to a mean weight of 1.
     cut *= count / cut.sum()
     off = max((np.abs(np.bincount(m, cut, len(w)) - w).max(initial=0) / count for m, w in known), default=0.0)
     parts = np.rint(cut * MILLION).astype(np.int64)
-    effective, design = kish([int(part) for part in parts])
+    effective, design = compute_effective_sample_size([int(part) for part in parts])
     return Weights(tuple(int(part) for part in parts), trimmed, effective, design, round(float(off) * 1000))
 
 
-def _targets(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:
+def _compute_raking_targets(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:
     """Return each answer's group number and the total weight that each group should have.
 
     Answers in a group of which nothing is known keep the weight they would have had without the margin.
@@ -100,7 +100,7 @@ def _targets(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarr
     return members, wanted
 
 
-def kish(weights: Sequence[int]) -> tuple[int, int]:
+def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
     """Return Kish's effective sample size in tenths and the design effect in thousandths, as exact integers.
 
     (sum w)² / sum w², and answers over that: Kish, Survey Sampling, 1965, 11.7; Kish, Weighting for unequal Pi, Journal
@@ -108,7 +108,7 @@ def kish(weights: Sequence[int]) -> tuple[int, int]:
 
     Examples
     --------
-    >>> kish([1, 1, 1, 1]), kish([3, 1])
+    >>> compute_effective_sample_size([1, 1, 1, 1]), compute_effective_sample_size([3, 1])
     ((40, 1000), (16, 1250))
     """
     total, squares = sum(weights), sum(weight * weight for weight in weights)

@@ -10,8 +10,8 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.errors import BadCosts, Impossible, TooLittleRoom
-from mulin.engines.siting.median import MOST, Alternative
-from mulin.engines.siting.problem import LARGEST, allowed, table
+from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative
+from mulin.engines.siting.problem import MAX_TOTAL_COST, get_allowed_and_fixed_sites, validate_cost_table
 
 Ints = NDArray[np.int64]
 SCALE = 1024
@@ -97,7 +97,7 @@ def capacitated(
     ([[2, 8], [10, 0]], 50)
 
     """
-    question = _Question(cost, demand, capacity, p, opening, fixed, forbidden)
+    question = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
     chosen, solver_bound = question.solve_for_sites(time_s)
     flow = question.assign_people(chosen)
     value = int((flow * question.cost).sum() + question.opening[chosen].sum())
@@ -121,7 +121,7 @@ def verify_capacitated(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check a capacitated plan without a solver: everyone placed, no site overfull, its cost and its bound."""
-    question = _Question(cost, demand, capacity, p, opening, fixed, forbidden)
+    question = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
     chosen = np.array(plan.sites, np.int64)
     shut = np.setdiff1d(np.arange(len(question.capacity)), chosen)
     return (
@@ -136,7 +136,7 @@ def verify_capacitated(
     )
 
 
-class _Question:
+class _CapacitatedProblem:
     """A validated capacitated facility location problem."""
 
     def __init__(
@@ -148,18 +148,25 @@ class _Question:
         opening: ArrayLike | None,
         *sets: Iterable[int],
     ) -> None:
-        self.cost = table(cost)
+        self.cost = validate_cost_table(cost)
         n, m = self.cost.shape
-        self.demand, self.capacity = table(np.atleast_2d(demand), "人数")[0], table(np.atleast_2d(capacity), "容量")[0]
-        self.opening = np.zeros(m, np.int64) if opening is None else table(np.atleast_2d(opening), "开办成本")[0]
+        self.demand, self.capacity = (
+            validate_cost_table(np.atleast_2d(demand), "人数")[0],
+            validate_cost_table(np.atleast_2d(capacity), "容量")[0],
+        )
+        self.opening = (
+            np.zeros(m, np.int64) if opening is None else validate_cost_table(np.atleast_2d(opening), "开办成本")[0]
+        )
         if len(self.demand) != n or len(self.capacity) != m or len(self.opening) != m:
             raise BadCosts(
                 f"成本表是 {n} 行 {m} 列，人数有 {len(self.demand)} 个，容量有 {len(self.capacity)} 个，对不上"
             )
-        if float(self.cost.max()) * float(self.demand.sum()) * SCALE > LARGEST * 64.0:
+        if float(self.cost.max()) * float(self.demand.sum()) * SCALE > MAX_TOTAL_COST * 64.0:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
         self.p = p
-        self.may, self.must = _any(m, *sets) if p is None else allowed(m, p, *sets)
+        self.may, self.must = (
+            _get_sites_for_any_count(m, *sets) if p is None else get_allowed_and_fixed_sites(m, p, *sets)
+        )
         largest = self.capacity[self.must].sum()
         others = np.sort(self.capacity[np.setdiff1d(self.may, self.must)])[::-1]
         room = int(largest + others[: None if p is None else p - len(self.must)].sum())
@@ -209,7 +216,7 @@ class _Question:
                 if least <= most and self.capacity[sites].sum() >= self.demand.sum():
                     found.append((least, tuple(sites.tolist())))
         plans = []
-        for _, exchanged in sorted(found)[:MOST]:
+        for _, exchanged in sorted(found)[:MAX_ALTERNATIVES]:
             sites = np.array(exchanged)
             value = int((self.assign_people(sites) * self.cost).sum() + self.opening[sites].sum())
             plans.append(Alternative(exchanged, value))
@@ -285,7 +292,7 @@ class _Question:
         )
 
 
-def _any(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
+def _get_sites_for_any_count(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
     """Return the allowed and the required sites when any number of sites may be opened."""
     never = list(forbidden)
-    return allowed(m, max(1, m - len(set(never))), fixed, never)
+    return get_allowed_and_fixed_sites(m, max(1, m - len(set(never))), fixed, never)

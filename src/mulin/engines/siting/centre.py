@@ -8,11 +8,11 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
-from mulin.engines.siting.certificate import Certificate, lower_bound
-from mulin.engines.siting.kernel import library
-from mulin.engines.siting.median import MOST, Alternative, Siting, root_ascent
-from mulin.engines.siting.problem import Problem, problem
-from mulin.engines.siting.tree import prove
+from mulin.engines.siting.certificate import Certificate, compute_certified_bound
+from mulin.engines.siting.kernel import load_c_kernel
+from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative, Siting, compute_root_prices
+from mulin.engines.siting.problem import MedianProblem, build_median_problem
+from mulin.engines.siting.tree import run_branch_and_bound
 
 Ints = NDArray[np.int64]
 
@@ -55,22 +55,24 @@ def p_centre(
     ((1,), 5, True)
 
     """
-    question = problem(cost, p, None, fixed, forbidden)
+    question = build_median_problem(cost, p, None, fixed, forbidden)
     radii = np.unique(question.cost)
     radii = radii[radii >= question.cost.min(axis=1).max()]
-    chosen = _farthest_first(question)
+    chosen = _choose_farthest_first(question)
     high = int(np.searchsorted(radii, question.cost[:, chosen].min(axis=1).max()))
     low = 0
     while low < high:
         middle = (low + high) // 2
-        found = _cover(question, int(radii[middle]))
+        found = _find_covering_sites(question, int(radii[middle]))
         if found is None:
             low = middle + 1
         else:
             chosen = found
             high = int(np.searchsorted(radii, question.cost[:, chosen].min(axis=1).max()))
     value = int(question.cost[:, chosen].min(axis=1).max())
-    certificate, nodes = _proof(question, value, max_nodes, kernel=kernel and library() is not None)
+    certificate, nodes = _prove_radius_optimal(
+        question, value, max_nodes, kernel=kernel and load_c_kernel() is not None
+    )
     nearest = np.argmin(question.cost[:, chosen], axis=1)
     floor = int(question.cost.min(axis=1).max())
     return Siting(
@@ -81,13 +83,13 @@ def p_centre(
         proven=certificate is not None or value == floor,
         certificate=certificate,
         nodes=nodes,
-        alternatives=_others(question, chosen, value + value * within_permille // 1000),
+        alternatives=_list_centre_alternatives(question, chosen, value + value * within_permille // 1000),
         note="p-centre：最远的人走得最近",
         solver_bound=value,
     )
 
 
-def _others(question: Problem, chosen: Ints, longest: int) -> tuple[Alternative, ...]:
+def _list_centre_alternatives(question: MedianProblem, chosen: Ints, longest: int) -> tuple[Alternative, ...]:
     """Return the plans that differ by one site and whose longest walk is at most `longest`."""
     found = []
     for place in np.flatnonzero(~question.fixed[chosen]):
@@ -97,14 +99,14 @@ def _others(question: Problem, chosen: Ints, longest: int) -> tuple[Alternative,
         for column in np.setdiff1d(np.flatnonzero(walk <= longest), chosen):
             sites = np.sort(question.sites[np.append(rest, column)])
             found.append(Alternative(tuple(sites.tolist()), int(walk[column])))
-    return tuple(sorted(found, key=lambda other: (other.value, other.sites))[:MOST])
+    return tuple(sorted(found, key=lambda other: (other.value, other.sites))[:MAX_ALTERNATIVES])
 
 
 def verify_centre(
     cost: ArrayLike, p: int, siting: Siting, *, fixed: Iterable[int] = (), forbidden: Iterable[int] = ()
 ) -> bool:
     """Check a p-centre plan without a solver: its longest walk, and that no plan has a shorter one."""
-    question = problem(cost, p, None, fixed, forbidden)
+    question = build_median_problem(cost, p, None, fixed, forbidden)
     sites = np.array(siting.sites, np.int64)
     if len(np.unique(sites)) != p or not np.isin(sites, question.sites).all():
         return False
@@ -118,24 +120,26 @@ def verify_centre(
         return True
     if siting.certificate is None:
         return False
-    return lower_bound(_uncovered(question, siting.lower_bound), siting.certificate, 1) >= 1
+    return compute_certified_bound(_build_uncovered_problem(question, siting.lower_bound), siting.certificate, 1) >= 1
 
 
-def _uncovered(question: Problem, value: int) -> Problem:
+def _build_uncovered_problem(question: MedianProblem, value: int) -> MedianProblem:
     """Build a p-median that costs 1 per demand at distance `value` or more; a plan of cost 0 would beat `value`."""
-    return Problem((question.cost >= value).astype(np.int64), question.sites, question.fixed, question.p)
+    return MedianProblem((question.cost >= value).astype(np.int64), question.sites, question.fixed, question.p)
 
 
-def _proof(question: Problem, value: int, max_nodes: int, *, kernel: bool) -> tuple[Certificate | None, int]:
+def _prove_radius_optimal(
+    question: MedianProblem, value: int, max_nodes: int, *, kernel: bool
+) -> tuple[Certificate | None, int]:
     if value == int(question.cost.min(axis=1).max()):
         return None, 0
-    task = _uncovered(question, value)
-    root = root_ascent(task, 1, 1024, kernel=kernel)
-    proof = prove(task, root, 1024, max_nodes if kernel else 100, None, kernel=kernel)
+    task = _build_uncovered_problem(question, value)
+    root = compute_root_prices(task, 1, 1024, kernel=kernel)
+    proof = run_branch_and_bound(task, root, 1024, max_nodes if kernel else 100, None, kernel=kernel)
     return (proof.certificate if proof.lower >= 1 else None), proof.nodes
 
 
-def _farthest_first(question: Problem) -> Ints:
+def _choose_farthest_first(question: MedianProblem) -> Ints:
     """Choose the fixed sites, then repeatedly add the best site for the farthest demand."""
     chosen = np.flatnonzero(question.fixed).tolist()
     near = question.cost[:, chosen].min(axis=1) if chosen else question.cost.max(axis=1) + 1
@@ -148,11 +152,11 @@ def _farthest_first(question: Problem) -> Ints:
     return np.sort(np.array(chosen, np.int64))
 
 
-def _cover(question: Problem, radius: int) -> Ints | None:
+def _find_covering_sites(question: MedianProblem, radius: int) -> Ints | None:
     """Return p sites that cover every demand within the radius, or None if HiGHS finds no such choice."""
     within = question.cost <= radius
     # A demand whose sites include another one's is served with it.
-    within = within[_needed(within)]
+    within = within[_drop_dominated_rows(within)]
     m = within.shape[1]
     answer = scipy.optimize.milp(
         np.ones(m),
@@ -167,7 +171,7 @@ def _cover(question: Problem, radius: int) -> Ints | None:
     return np.sort(np.concatenate([chosen, spare]))
 
 
-def _needed(within: NDArray[np.bool_]) -> Ints:
+def _drop_dominated_rows(within: NDArray[np.bool_]) -> Ints:
     """Return the coverage rows that are not a superset of another row, keeping the first of equal rows."""
     _, first = np.unique(within, axis=0, return_index=True)
     rows = within[np.sort(first)].astype(np.float32)

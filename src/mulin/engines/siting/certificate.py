@@ -10,8 +10,16 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.siting.lagrange import FREE, IN, OUT, Status, bound_of, earnings, fixings
-from mulin.engines.siting.problem import Problem
+from mulin.engines.siting.lagrange import (
+    FREE,
+    IN,
+    OUT,
+    SiteStatus,
+    compute_lagrangian_bound,
+    compute_site_earnings,
+    fix_sites_by_reduced_cost,
+)
+from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
 
@@ -42,7 +50,7 @@ class Certificate:
         return len(self.branch)
 
 
-def lower_bound(problem: Problem, certificate: Certificate, upper: int) -> int:
+def compute_certified_bound(problem: MedianProblem, certificate: Certificate, upper: int) -> int:
     """Return the lower bound that a certificate proves for any choice of sites, capped at `upper`.
 
     Parameters
@@ -63,7 +71,7 @@ def lower_bound(problem: Problem, certificate: Certificate, upper: int) -> int:
     proven = upper
     # Columns that are out at the root are out in every case.
     columns = np.arange(len(problem.sites))
-    stack: list[tuple[Status, int, int]] = [(status, 0, 0)]
+    stack: list[tuple[SiteStatus, int, int]] = [(status, 0, 0)]
     cost = problem.cost
     for case in range(certificate.cases):
         if not stack:
@@ -74,7 +82,7 @@ def lower_bound(problem: Problem, certificate: Certificate, upper: int) -> int:
             if status[site] != FREE:
                 return 0
             status[site] = state
-        bound, status = examine(
+        bound, status = bound_branch_node(
             cost, certificate.price[case], status, scale=certificate.scale, p=problem.p, upper=upper
         )
         branch = int(certificate.branch[case])
@@ -92,35 +100,35 @@ def lower_bound(problem: Problem, certificate: Certificate, upper: int) -> int:
     return proven if not stack else 0
 
 
-def examine(
-    cost: Ints, price: Ints, status: Status, *, scale: int, p: int, upper: int, earn: Ints | None = None
-) -> tuple[int, Status]:
+def bound_branch_node(
+    cost: Ints, price: Ints, status: SiteStatus, *, scale: int, p: int, upper: int, earn: Ints | None = None
+) -> tuple[int, SiteStatus]:
     """Return one branch-and-bound node's bound (at most `upper`) and its sites' status after variable fixing.
 
     `earn` is what every site earns at the prices, where that is known already.
     """
     price = price.astype(np.int64)
-    if _settled(status, p):
-        return min(upper, settled_value(cost, status, p)), status
-    earn = earnings(cost, price, scale) if earn is None else earn
-    bound = bound_of(price, earn, status, p)
+    if _is_choice_determined(status, p):
+        return min(upper, compute_determined_cost(cost, status, p)), status
+    earn = compute_site_earnings(cost, price, scale) if earn is None else earn
+    bound = compute_lagrangian_bound(price, earn, status, p)
     # Costs are integers, so any bound above `upper - 1` rules out a cheaper choice.
     target = (upper - 1) * scale + 1
     if bound >= target:
         return upper, status
-    status = fixings(bound, earn, status, p, target)
+    status = fix_sites_by_reduced_cost(bound, earn, status, p, target)
     # What was fixed away costs at least `upper`; if nothing is left to choose, only one choice remains to be looked at.
-    if _settled(status, p):
-        return min(upper, settled_value(cost, status, p)), status
+    if _is_choice_determined(status, p):
+        return min(upper, compute_determined_cost(cost, status, p)), status
     return min(upper, -(-bound // scale)), status
 
 
-def _settled(status: Status, p: int) -> bool:
+def _is_choice_determined(status: SiteStatus, p: int) -> bool:
     chosen, free = int((status == IN).sum()), int((status == FREE).sum())
     return chosen >= p or chosen + free <= p
 
 
-def settled_value(cost: Ints, status: Status, p: int) -> int:
+def compute_determined_cost(cost: Ints, status: SiteStatus, p: int) -> int:
     """Return the cost of the only remaining choice of sites, or the largest int64 if there is none."""
     chosen = np.flatnonzero(status == IN)
     if len(chosen) < p:

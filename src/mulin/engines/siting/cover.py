@@ -9,8 +9,8 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.errors import BadCosts
-from mulin.engines.siting.median import Siting, alternatives, check, solve
-from mulin.engines.siting.problem import Problem, problem, table
+from mulin.engines.siting.median import Siting, is_valid_siting_plan, list_swap_alternatives, solve_p_median
+from mulin.engines.siting.problem import MedianProblem, build_median_problem, validate_cost_table
 
 Ints = NDArray[np.int64]
 
@@ -74,18 +74,18 @@ def max_cover(
     ((1,), 7, 21)
 
     """
-    question = cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
-    siting = solve(
+    question = build_cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    siting = solve_p_median(
         question, within_permille=0, max_nodes=max_nodes, kernel=kernel, note=f"覆盖最多：{radius} 以内算到得了"
     )
     total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
     covered = total - siting.value
     chosen = np.searchsorted(question.sites, np.array(siting.sites))
-    others = alternatives(question, chosen, covered * within_permille // 1000)
+    others = list_swap_alternatives(question, chosen, covered * within_permille // 1000)
     return Cover(replace(siting, alternatives=others), covered, total)
 
 
-def cover_problem(
+def build_cover_problem(
     cost: ArrayLike,
     p: int,
     radius: int,
@@ -93,11 +93,11 @@ def cover_problem(
     weight: ArrayLike | None,
     fixed: Iterable[int],
     forbidden: Iterable[int],
-) -> Problem:
+) -> MedianProblem:
     """Express maximal covering as a p-median that costs 0 for people in reach and their weight otherwise."""
     if radius < 0:
         raise BadCosts("覆盖半径不能是负数")
-    return problem((table(cost) > radius).astype(np.int64), p, weight, fixed, forbidden)
+    return build_median_problem((validate_cost_table(cost) > radius).astype(np.int64), p, weight, fixed, forbidden)
 
 
 def verify_cover(
@@ -111,6 +111,10 @@ def verify_cover(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check a covering plan without a solver."""
-    question = cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    question = build_cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
     total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
-    return check(question, plan.siting) and plan.covered == total - plan.siting.value and plan.total == total
+    return (
+        is_valid_siting_plan(question, plan.siting)
+        and plan.covered == total - plan.siting.value
+        and plan.total == total
+    )

@@ -15,9 +15,14 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.errors import BadCosts
-from mulin.engines.siting.exchange import search
-from mulin.engines.siting.median import Siting, check, solve
-from mulin.engines.siting.problem import Problem, allowed, problem, table
+from mulin.engines.siting.exchange import run_local_search
+from mulin.engines.siting.median import Siting, is_valid_siting_plan, solve_p_median
+from mulin.engines.siting.problem import (
+    MedianProblem,
+    build_median_problem,
+    get_allowed_and_fixed_sites,
+    validate_cost_table,
+)
 
 Ints = NDArray[np.int64]
 UNITS = 10**9  # a known plan costs so many units: n rounded costs are off by at most n / 2 of them
@@ -87,30 +92,30 @@ def equity(
     ((0,), True, 900)
 
     """
-    seconds, people = _input(cost_s, weight)
+    seconds, people = _validate_times_and_weights(cost_s, weight)
     if kappa is None:
         kappa = 1.0 / max(float(seconds.mean()), 1.0)
     if not (math.isfinite(kappa) and kappa > 0):
         raise BadCosts("对远路的厌恶程度 kappa 必须是正数")
-    may, must = allowed(seconds.shape[1], p, fixed, forbidden)
-    plain = Problem(np.ascontiguousarray(seconds[:, may]), may, np.isin(may, must), p)
-    known = search(plain, 20, kernel=kernel)
+    may, must = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
+    plain = MedianProblem(np.ascontiguousarray(seconds[:, may]), may, np.isin(may, must), p)
+    known = run_local_search(plain, 20, kernel=kernel)
     bad = np.log(np.maximum(people, 1))[:, None] + kappa * seconds
     least = bad[:, may[known]].min(axis=1)[people > 0]
     log_unit = float(np.logaddexp.reduce(least)) - math.log(UNITS)
     # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
     known_ede = (float(np.logaddexp.reduce(least)) - math.log(int(people.sum()))) / kappa
-    siting = solve(
-        problem(units(seconds, people, kappa, log_unit), p, None, fixed, forbidden),
+    siting = solve_p_median(
+        build_median_problem(compute_equity_costs(seconds, people, kappa, log_unit), p, None, fixed, forbidden),
         within_permille=int(math.expm1(min(kappa * known_ede * within_permille / 1000, 14.0)) * 1000),
         max_nodes=max_nodes,
         kernel=kernel,
         note=f"Kolm-Pollak 公平时间最小，kappa = {kappa:.6g}/秒；成本取整到 e^{log_unit:.4f}",
     )
-    return Equity(siting, kappa, log_unit, *_told(seconds, people, kappa, siting))
+    return Equity(siting, kappa, log_unit, *_summarise_walking_times(seconds, people, kappa, siting))
 
 
-def units(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
+def compute_equity_costs(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
     """Return the exponential Kolm-Pollak costs, rounded to whole units, shape (n, m).
 
     A single demand that costs more than a whole known plan is in no best plan: such costs are cut there, exactly.
@@ -131,19 +136,21 @@ def verify_equity(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check an equitable siting plan without a solver: its costs, its certificate and its reported times."""
-    seconds, people = _input(cost_s, weight)
-    cost = units(seconds, people, plan.kappa, plan.log_unit)
-    told = _told(seconds, people, plan.kappa, plan.siting)
-    return check(problem(cost, p, None, fixed, forbidden), plan.siting) and told == (
+    seconds, people = _validate_times_and_weights(cost_s, weight)
+    cost = compute_equity_costs(seconds, people, plan.kappa, plan.log_unit)
+    told = _summarise_walking_times(seconds, people, plan.kappa, plan.siting)
+    return is_valid_siting_plan(build_median_problem(cost, p, None, fixed, forbidden), plan.siting) and told == (
         plan.ede_s,
         plan.mean_s,
         plan.worst_s,
     )
 
 
-def _input(cost_s: ArrayLike, weight: ArrayLike | None) -> tuple[Ints, Ints]:
-    seconds = table(cost_s, "步行时间表")
-    people = np.ones(len(seconds), np.int64) if weight is None else table(np.atleast_2d(weight), "人数")[0]
+def _validate_times_and_weights(cost_s: ArrayLike, weight: ArrayLike | None) -> tuple[Ints, Ints]:
+    seconds = validate_cost_table(cost_s, "步行时间表")
+    people = (
+        np.ones(len(seconds), np.int64) if weight is None else validate_cost_table(np.atleast_2d(weight), "人数")[0]
+    )
     if len(people) != len(seconds):
         raise BadCosts(f"步行时间表有 {len(seconds)} 行，人数却有 {len(people)} 个")
     if not people.sum():
@@ -151,7 +158,7 @@ def _input(cost_s: ArrayLike, weight: ArrayLike | None) -> tuple[Ints, Ints]:
     return seconds, people
 
 
-def _told(seconds: Ints, people: Ints, kappa: float, siting: Siting) -> tuple[int, int, int]:
+def _summarise_walking_times(seconds: Ints, people: Ints, kappa: float, siting: Siting) -> tuple[int, int, int]:
     """Return a plan's Kolm-Pollak equivalent, mean and longest walking time, in seconds rounded up."""
     time = seconds[:, list(siting.sites)].min(axis=1)
     some = people > 0

@@ -8,13 +8,15 @@ from collections.abc import Iterator
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.siting.kernel import library, pointer
-from mulin.engines.siting.problem import Problem
+from mulin.engines.siting.kernel import get_array_pointer, load_c_kernel
+from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
 
 
-def search(problem: Problem, rounds: int, seed: int = 1, start: Ints | None = None, *, kernel: bool = True) -> Ints:
+def run_local_search(
+    problem: MedianProblem, rounds: int, seed: int = 1, start: Ints | None = None, *, kernel: bool = True
+) -> Ints:
     """Return a locally optimal choice of sites, improved by perturbations of one to four random swaps.
 
     Parameters
@@ -36,29 +38,29 @@ def search(problem: Problem, rounds: int, seed: int = 1, start: Ints | None = No
         Columns of the problem, ascending.
 
     """
-    chosen = first_choice(problem) if start is None else np.array(start)
-    compiled = library() if kernel else None
+    chosen = choose_initial_sites(problem) if start is None else np.array(start)
+    compiled = load_c_kernel() if kernel else None
     if compiled is None:
-        return _search(problem, rounds, seed, chosen)
+        return _run_local_search_numpy(problem, rounds, seed, chosen)
     best = chosen.astype(np.int32)
     order, cost = np.ascontiguousarray(problem.order), np.ascontiguousarray(problem.sorted_cost)
     fixed = problem.fixed.astype(np.int8)
     value = compiled.siting_search(
         *problem.cost.shape,
         problem.p,
-        pointer(order),
-        pointer(cost),
-        pointer(fixed),
+        get_array_pointer(order),
+        get_array_pointer(cost),
+        get_array_pointer(fixed),
         rounds,
         ctypes.c_ulonglong(_spread_seed(seed)),
-        pointer(best),
+        get_array_pointer(best),
     )
     if value < 0:
         raise MemoryError
     return np.sort(best.astype(np.int64))
 
 
-def first_choice(problem: Problem) -> Ints:
+def choose_initial_sites(problem: MedianProblem) -> Ints:
     """Return a starting choice: the fixed sites, then the sites with the lowest total cost."""
     rank = np.lexsort((problem.cost.sum(axis=0), ~problem.fixed))
     return np.sort(rank[: problem.p])
@@ -78,39 +80,39 @@ def _generate_random(seed: int) -> Iterator[int]:
         yield state
 
 
-def _search(problem: Problem, rounds: int, seed: int, chosen: Ints) -> Ints:
+def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chosen: Ints) -> Ints:
     numbers, sites = _generate_random(seed), problem.cost.shape[1]
-    best, value = _descend(problem, chosen)
+    best, value = _descend_to_local_optimum(problem, chosen)
     movable = int((~problem.fixed[best]).sum())
     for _ in range(rounds if movable and problem.p < sites else 0):
         trial = best.copy()
         for _kick in range(1 + next(numbers) % min(movable, 4)):
             out = next(n % problem.p for n in numbers if not problem.fixed[trial[n % problem.p]])
             trial[out] = next(n % sites for n in numbers if n % sites not in trial)
-        trial, found = _descend(problem, trial)
+        trial, found = _descend_to_local_optimum(problem, trial)
         # Accept an equal cost too, so that the search can move along a plateau.
         if found <= value:
             best, value = trial, found
     return np.sort(best)
 
 
-def _descend(problem: Problem, chosen: Ints) -> tuple[Ints, int]:
+def _descend_to_local_optimum(problem: MedianProblem, chosen: Ints) -> tuple[Ints, int]:
     chosen = chosen.copy()
     while True:
-        profit = exchanges(problem, chosen)
+        profit = compute_swap_savings(problem, chosen)
         out, into = np.unravel_index(int(np.argmax(profit)), profit.shape)
         if profit[out, into] <= 0:
             return chosen, problem.value(chosen)
         chosen[out] = into
 
 
-def exchanges(problem: Problem, chosen: Ints) -> Ints:
+def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
     """Return the saving from swapping chosen site r for site j, shape (p, m); very negative if not allowed.
 
     Examples
     --------
     >>> from mulin.engines.siting.problem import problem
-    >>> exchanges(problem([[0, 9], [9, 0], [9, 0]], 1), np.array([0]))[0, 1].item()
+    >>> compute_swap_savings(problem([[0, 9], [9, 0], [9, 0]], 1), np.array([0]))[0, 1].item()
     9
 
     """

@@ -13,7 +13,7 @@ from mulin.compiled import load
 _SOURCE = Path(__file__).with_name("kernel.c")
 
 
-def library() -> Any | None:
+def load_c_kernel() -> Any | None:
     """Return the compiled siting library, or None if it cannot be compiled."""
     loaded = load(_SOURCE)
     if loaded is not None:
@@ -21,6 +21,6 @@ def library() -> Any | None:
     return loaded
 
 
-def pointer(array: NDArray[Any]) -> ctypes.c_void_p:
+def get_array_pointer(array: NDArray[Any]) -> ctypes.c_void_p:
     """Return a ctypes pointer to a contiguous array's data."""
     return ctypes.c_void_p(array.ctypes.data)

@@ -13,16 +13,16 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.siting.kernel import library, pointer
-from mulin.engines.siting.problem import Problem
+from mulin.engines.siting.kernel import get_array_pointer, load_c_kernel
+from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
-Status = NDArray[np.int8]
+SiteStatus = NDArray[np.int8]
 FREE, IN, OUT = 0, 1, -1
 
 
 @dataclass(frozen=True)
-class Steps:
+class SubgradientSettings:
     """The iteration limits and step sizes of a subgradient search."""
 
     rounds: int
@@ -31,12 +31,12 @@ class Steps:
     theta_end: float
 
 
-ROOT = Steps(rounds=3000, patience=25, theta=1.2, theta_end=2e-3)
-NODE = Steps(rounds=160, patience=8, theta=0.7, theta_end=2e-2)
+ROOT_SETTINGS = SubgradientSettings(rounds=3000, patience=25, theta=1.2, theta_end=2e-3)
+NODE_SETTINGS = SubgradientSettings(rounds=160, patience=8, theta=0.7, theta_end=2e-2)
 
 
 @dataclass
-class Ascent:
+class AscentResult:
     """The result of a subgradient ascent: the best bound, its prices, and the best choice of sites known.
 
     Parameters
@@ -60,16 +60,16 @@ class Ascent:
     chosen: Ints | None
 
 
-def earnings(cost: Ints, price: Ints, scale: int) -> Ints:
+def compute_site_earnings(cost: Ints, price: Ints, scale: int) -> Ints:
     """Return each site's scaled Lagrangian earnings at the given demand prices, shape (m,)."""
     earned: Ints = np.minimum(cost * scale - price[:, None], 0).sum(axis=0)
     return earned
 
 
-def bound_of(price: Ints, earn: Ints, status: Status, p: int) -> int:
+def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int) -> int:
     """Return the scaled lower bound on every choice of sites that respects those fixed in or out.
 
-    >>> bound_of(np.array([5, 5]), np.array([-3, -1, -2]), np.zeros(3, np.int8), 1)
+    >>> compute_lagrangian_bound(np.array([5, 5]), np.array([-3, -1, -2]), np.zeros(3, np.int8), 1)
     7
     """
     chosen = status == IN
@@ -78,7 +78,7 @@ def bound_of(price: Ints, earn: Ints, status: Status, p: int) -> int:
     return int(price.sum()) + int(earn[chosen].sum()) + int(least.sum())
 
 
-def fixings(bound: int, earn: Ints, status: Status, p: int, target: int) -> Status:
+def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
     """Return the sites' status after fixing each free site whose other state costs at least the scaled target.
 
     Without site r of the cheapest pick the next cheapest comes in; with site j the dearest of the pick goes.
@@ -99,9 +99,16 @@ def fixings(bound: int, earn: Ints, status: Status, p: int, target: int) -> Stat
     return fixed
 
 
-def ascend(
-    problem: Problem, status: Status, price: Ints, steps: Steps, *, upper: int, scale: int, kernel: bool = True
-) -> Ascent:
+def run_subgradient_ascent(
+    problem: MedianProblem,
+    status: SiteStatus,
+    price: Ints,
+    steps: SubgradientSettings,
+    *,
+    upper: int,
+    scale: int,
+    kernel: bool = True,
+) -> AscentResult:
     """Raise the Lagrangian bound by subgradient steps until the gap closes or no step helps.
 
     Parameters
@@ -120,9 +127,9 @@ def ascend(
         False leaves the compiled loop aside.
 
     """
-    compiled = library() if kernel else None
+    compiled = load_c_kernel() if kernel else None
     if compiled is None:
-        return _ascend(problem, status, price, steps, upper=upper, scale=scale)
+        return _run_subgradient_ascent_numpy(problem, status, price, steps, upper=upper, scale=scale)
     n, m = problem.cost.shape
     order, cost = np.ascontiguousarray(problem.order), np.ascontiguousarray(problem.sorted_cost)
     best, earn, often = price.astype(np.int64).copy(), np.zeros(m, np.int64), np.zeros(m)
@@ -131,32 +138,36 @@ def ascend(
         n,
         m,
         problem.p,
-        pointer(order),
-        pointer(cost),
+        get_array_pointer(order),
+        get_array_pointer(cost),
         ctypes.c_longlong(scale),
-        pointer(status),
+        get_array_pointer(status),
         steps.rounds,
         steps.patience,
         ctypes.c_double(steps.theta),
         ctypes.c_double(steps.theta_end),
-        pointer(known),
-        pointer(best),
-        pointer(earn),
-        pointer(often),
-        pointer(chosen),
+        get_array_pointer(known),
+        get_array_pointer(best),
+        get_array_pointer(earn),
+        get_array_pointer(often),
+        get_array_pointer(chosen),
     )
     if bound == np.iinfo(np.int64).min:
         raise MemoryError
     found = np.sort(chosen.astype(np.int64)) if chosen[0] >= 0 else None
-    return Ascent(int(bound), best, earn, often, int(known[0]), found)
+    return AscentResult(int(bound), best, earn, often, int(known[0]), found)
 
 
-def _ascend(problem: Problem, status: Status, price: Ints, steps: Steps, *, upper: int, scale: int) -> Ascent:
+def _run_subgradient_ascent_numpy(
+    problem: MedianProblem, status: SiteStatus, price: Ints, steps: SubgradientSettings, *, upper: int, scale: int
+) -> AscentResult:
     cost, scaled = problem.cost, problem.cost * scale
     inside, free = np.flatnonzero(status == IN), np.flatnonzero(status == FREE)
     need = problem.p - len(inside)
     now, way = price.astype(np.int64).copy(), np.zeros(len(cost))
-    best = Ascent(np.iinfo(np.int64).min, now, np.zeros(cost.shape[1], np.int64), np.zeros(cost.shape[1]), upper, None)
+    best = AscentResult(
+        np.iinfo(np.int64).min, now, np.zeros(cost.shape[1], np.int64), np.zeros(cost.shape[1]), upper, None
+    )
     theta, stall = steps.theta, 0
     for _ in range(steps.rounds):
         earn = np.minimum(scaled - now[:, None], 0).sum(axis=0)

@@ -9,17 +9,24 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from mulin.engines.siting.certificate import Certificate, lower_bound
-from mulin.engines.siting.exchange import exchanges, search
-from mulin.engines.siting.kernel import library
-from mulin.engines.siting.lagrange import FREE, IN, ROOT, Ascent, Steps, ascend
-from mulin.engines.siting.problem import Problem, problem
-from mulin.engines.siting.tree import Proof, prove
+from mulin.engines.siting.certificate import Certificate, compute_certified_bound
+from mulin.engines.siting.exchange import compute_swap_savings, run_local_search
+from mulin.engines.siting.kernel import load_c_kernel
+from mulin.engines.siting.lagrange import (
+    FREE,
+    IN,
+    ROOT_SETTINGS,
+    AscentResult,
+    SubgradientSettings,
+    run_subgradient_ascent,
+)
+from mulin.engines.siting.problem import MedianProblem, build_median_problem
+from mulin.engines.siting.tree import BranchAndBoundResult, run_branch_and_bound
 
 Ints = NDArray[np.int64]
-MOST = 20  # alternatives
+MAX_ALTERNATIVES = 20  # alternatives
 SMALL_CELLS = 400  # up to here NumPy searches as long as the compiled loop
-PLAIN_NODES = 150  # without the compiled loops a case costs a hundred times as much
+MAX_NODES_WITHOUT_KERNEL = 150  # without the compiled loops a case costs a hundred times as much
 
 
 @dataclass(frozen=True)
@@ -124,8 +131,8 @@ def p_median(
     ((2,), 13, True)
 
     """
-    return solve(
-        problem(cost, p, weight, fixed, forbidden),
+    return solve_p_median(
+        build_median_problem(cost, p, weight, fixed, forbidden),
         within_permille=within_permille,
         max_nodes=max_nodes,
         time_s=time_s,
@@ -134,8 +141,8 @@ def p_median(
     )
 
 
-def solve(
-    question: Problem,
+def solve_p_median(
+    question: MedianProblem,
     *,
     within_permille: int = 20,
     max_nodes: int = 20_000,
@@ -144,30 +151,37 @@ def solve(
     note: str = "",
 ) -> Siting:
     """Solve a validated p-median problem by local search, Lagrangian bounds and branch and bound."""
-    kernel = kernel and library() is not None
+    kernel = kernel and load_c_kernel() is not None
     deadline = None if time_s is None else time.monotonic() + time_s
-    scale = scale_for(question)
-    chosen = search(question, 60 if kernel or question.cost.size <= SMALL_CELLS else 8, kernel=kernel)
-    root = root_ascent(question, question.value(chosen), scale, kernel=kernel)
+    scale = choose_price_scale(question)
+    chosen = run_local_search(question, 60 if kernel or question.cost.size <= SMALL_CELLS else 8, kernel=kernel)
+    root = compute_root_prices(question, question.value(chosen), scale, kernel=kernel)
     if root.chosen is not None:
-        chosen = search(question, 30, seed=2, start=root.chosen, kernel=kernel)
+        chosen = run_local_search(question, 30, seed=2, start=root.chosen, kernel=kernel)
     root.upper = question.value(chosen)
     # A proof takes longest where the plan is not yet the best: look again before proving.
     vain, seed = 0, 3
-    while not closed(root, scale) and vain < (3 if kernel else 1):
-        chosen = search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
+    while not is_gap_closed(root, scale) and vain < (3 if kernel else 1):
+        chosen = run_local_search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
         vain = 0 if question.value(chosen) < root.upper else vain + 1
         root.upper, seed = question.value(chosen), seed + 1
-    proof = prove(question, root, scale, max_nodes if kernel else min(max_nodes, PLAIN_NODES), deadline, kernel=kernel)
+    proof = run_branch_and_bound(
+        question,
+        root,
+        scale,
+        max_nodes if kernel else min(max_nodes, MAX_NODES_WITHOUT_KERNEL),
+        deadline,
+        kernel=kernel,
+    )
     if proof.chosen is not None:
         chosen = np.sort(proof.chosen)
-    return finish(question, chosen, proof, within_permille=within_permille, note=note)
+    return build_siting_result(question, chosen, proof, within_permille=within_permille, note=note)
 
 
-def finish(
-    question: Problem,
+def build_siting_result(
+    question: MedianProblem,
     chosen: Ints,
-    proof: Proof,
+    proof: BranchAndBoundResult,
     *,
     within_permille: int,
     note: str,
@@ -183,37 +197,37 @@ def finish(
         proof.lower >= value,
         proof.certificate,
         proof.nodes,
-        alternatives(question, chosen, value * within_permille // 1000),
+        list_swap_alternatives(question, chosen, value * within_permille // 1000),
         note,
     )
 
 
-def scale_for(question: Problem) -> int:
+def choose_price_scale(question: MedianProblem) -> int:
     """Return the integer scale for prices: as fine as 64 bits allow, and at most 1024."""
     most = float(question.cost.max(axis=1).astype(float).sum()) * max(question.p, 1) + 1.0
     return max(1, min(1024, int(2.0**61 / most)))
 
 
-def root_ascent(question: Problem, upper: int, scale: int, *, kernel: bool) -> Ascent:
+def compute_root_prices(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
     """Run the subgradient ascent at the root node, before any branching."""
     status = np.where(question.fixed, IN, FREE).astype(np.int8)
     depth = min(question.cost.shape[1] - 1, 1)
     start = np.partition(question.cost, depth, axis=1)[:, depth] * scale
-    steps = ROOT if kernel else Steps(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
-    return ascend(question, status, start, steps, upper=upper, scale=scale, kernel=kernel)
+    steps = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
+    return run_subgradient_ascent(question, status, start, steps, upper=upper, scale=scale, kernel=kernel)
 
 
-def closed(root: Ascent, scale: int) -> bool:
+def is_gap_closed(root: AscentResult, scale: int) -> bool:
     """Return whether the root's prices alone prove the best known choice optimal."""
     return root.bound >= (root.upper - 1) * scale + 1
 
 
-def alternatives(question: Problem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
-    """Return up to `MOST` plans that differ by one site and cost at most `margin` more, cheapest first."""
+def list_swap_alternatives(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
+    """Return up to `MAX_ALTERNATIVES` plans that differ by one site and cost at most `margin` more, cheapest first."""
     value = question.value(chosen)
-    profit = exchanges(question, chosen)
+    profit = compute_swap_savings(question, chosen)
     good = np.argwhere(-profit <= margin)
-    order = np.argsort(-profit[good[:, 0], good[:, 1]], kind="stable")[:MOST]
+    order = np.argsort(-profit[good[:, 0], good[:, 1]], kind="stable")[:MAX_ALTERNATIVES]
     found = []
     for place, column in good[order]:
         other = chosen.copy()
@@ -245,10 +259,10 @@ def verify(
     True
 
     """
-    return check(problem(cost, p, weight, fixed, forbidden), siting)
+    return is_valid_siting_plan(build_median_problem(cost, p, weight, fixed, forbidden), siting)
 
 
-def check(question: Problem, siting: Siting) -> bool:
+def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
     """Check a plan's constraints, cost and certificate against an already validated p-median problem."""
     sites = np.array(siting.sites, np.int64)
     if len(np.unique(sites)) != question.p or not np.isin(sites, question.sites).all():
@@ -263,4 +277,4 @@ def check(question: Problem, siting: Siting) -> bool:
     if question.value(columns) != siting.value or int(paid.sum()) != siting.value or siting.certificate is None:
         return False
     claimed = siting.value if siting.proven else siting.lower_bound
-    return lower_bound(question, siting.certificate, siting.value) >= claimed
+    return compute_certified_bound(question, siting.certificate, siting.value) >= claimed

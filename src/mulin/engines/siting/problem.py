@@ -13,11 +13,11 @@ from mulin.engines.siting.errors import BadCosts, Impossible
 
 Ints = NDArray[np.int64]
 Bools = NDArray[np.bool_]
-LARGEST = 2**52  # weighted costs of all demand together stay far from the end of 64 bits, prices included
+MAX_TOTAL_COST = 2**52  # weighted costs of all demand together stay far from the end of 64 bits, prices included
 
 
 @dataclass(frozen=True)
-class Problem:
+class MedianProblem:
     """A validated p-median problem: weighted costs, allowed sites, fixed sites and the number to choose.
 
     Parameters
@@ -52,12 +52,12 @@ class Problem:
         """Return the total cost of a choice of sites, given as columns of this problem."""
         return int(self.cost[:, np.asarray(chosen)].min(axis=1).sum())
 
-    def restrict_to_sites(self, keep: Ints) -> Problem:
+    def restrict_to_sites(self, keep: Ints) -> MedianProblem:
         """Return the same problem restricted to the given site columns."""
-        return Problem(self.cost[:, keep], self.sites[keep], self.fixed[keep], self.p)
+        return MedianProblem(self.cost[:, keep], self.sites[keep], self.fixed[keep], self.p)
 
 
-def table(cost: ArrayLike, what: str = "成本表") -> Ints:
+def validate_cost_table(cost: ArrayLike, what: str = "成本表") -> Ints:
     """Validate an (n, m) table of non-negative whole numbers and return it as int64.
 
     Raises
@@ -80,7 +80,7 @@ def table(cost: ArrayLike, what: str = "成本表") -> Ints:
     return whole
 
 
-def weighted(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
+def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
     """Multiply each demand's costs by its weight (None means 1 each).
 
     Raises
@@ -89,20 +89,24 @@ def weighted(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
         The two do not fit, a weight is not a whole number, or the sums get too large.
 
     """
-    whole = table(cost)
+    whole = validate_cost_table(cost)
     if weight is not None:
-        factor = table(np.asarray(weight)[:, None], "人数") if np.ndim(weight) == 1 else np.empty((0, 0), np.int64)
+        factor = (
+            validate_cost_table(np.asarray(weight)[:, None], "人数")
+            if np.ndim(weight) == 1
+            else np.empty((0, 0), np.int64)
+        )
         if len(factor) != len(whole):
             raise BadCosts(f"成本表有 {len(whole)} 行，人数却有 {np.size(weight)} 个")
-        if float(factor.max()) * float(whole.max()) > LARGEST:
+        if float(factor.max()) * float(whole.max()) > MAX_TOTAL_COST:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
         whole = whole * factor
-    if float(whole.max(axis=1).astype(float).sum()) > LARGEST:
+    if float(whole.max(axis=1).astype(float).sum()) > MAX_TOTAL_COST:
         raise BadCosts("成本加起来太大，算不准；请换大一点的单位，走不到的地方给的数也小一点")
     return whole
 
 
-def numbers(given: Iterable[int], m: int, word: str) -> Ints:
+def validate_site_numbers(given: Iterable[int], m: int, word: str) -> Ints:
     """Validate site numbers and return them in ascending order.
 
     Raises
@@ -118,7 +122,7 @@ def numbers(given: Iterable[int], m: int, word: str) -> Ints:
     return found
 
 
-def allowed(m: int, p: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
+def get_allowed_and_fixed_sites(m: int, p: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
     """Return the sites that may be chosen and the sites that must be.
 
     Raises
@@ -127,7 +131,7 @@ def allowed(m: int, p: int, fixed: Iterable[int], forbidden: Iterable[int]) -> t
         No choice meets the conditions.
 
     """
-    must, never = numbers(fixed, m, "必须保留的地点"), numbers(forbidden, m, "排除的地点")
+    must, never = validate_site_numbers(fixed, m, "必须保留的地点"), validate_site_numbers(forbidden, m, "排除的地点")
     both = np.intersect1d(must, never)
     if len(both):
         raise Impossible(f"第 {both[0]} 号地点既要保留又被排除")
@@ -143,13 +147,13 @@ def allowed(m: int, p: int, fixed: Iterable[int], forbidden: Iterable[int]) -> t
     return may, must
 
 
-def problem(
+def build_median_problem(
     cost: ArrayLike,
     p: int,
     weight: ArrayLike | None = None,
     fixed: Iterable[int] = (),
     forbidden: Iterable[int] = (),
-) -> Problem:
+) -> MedianProblem:
     """Validate the inputs and build a p-median problem from them.
 
     Parameters
@@ -166,16 +170,16 @@ def problem(
     Raises
     ------
     BadCosts
-        See `weighted`.
+        See `compute_weighted_costs`.
     Impossible
-        See `allowed`.
+        See `get_allowed_and_fixed_sites`.
 
     Examples
     --------
-    >>> problem([[1, 2], [3, 4]], 1, weight=[1, 2], forbidden=[0]).cost.tolist()
+    >>> build_median_problem([[1, 2], [3, 4]], 1, weight=[1, 2], forbidden=[0]).cost.tolist()
     [[2], [8]]
 
     """
-    whole = weighted(cost, weight)
-    may, must = allowed(whole.shape[1], p, fixed, forbidden)
-    return Problem(np.ascontiguousarray(whole[:, may]), may, np.isin(may, must), p)
+    whole = compute_weighted_costs(cost, weight)
+    may, must = get_allowed_and_fixed_sites(whole.shape[1], p, fixed, forbidden)
+    return MedianProblem(np.ascontiguousarray(whole[:, may]), may, np.isin(may, must), p)

@@ -15,8 +15,8 @@ from numpy.typing import NDArray
 
 from mulin.engines.siting.errors import BadCosts, Impossible, TooLittleRoom
 
-Row = dict[int, float]
-Offered = dict[tuple[str, str, str], int]
+ConstraintRow = dict[int, float]
+OfferedAreas = dict[tuple[str, str, str], int]
 
 
 @dataclass(frozen=True)
@@ -134,7 +134,7 @@ def programme(
     ({('centre', 'quiet'): 80}, 0, True)
 
     """
-    model = _Model(sites, rooms, wishes, len(sites) if p is None else p, reach)
+    model = _ProgrammeModel(sites, rooms, wishes, len(sites) if p is None else p, reach)
     answer = scipy.optimize.milp(
         model.objective,
         constraints=scipy.optimize.LinearConstraint(model.matrix(), np.array(model.low), np.array(model.high)),
@@ -148,7 +148,7 @@ def programme(
 
 
 @dataclass
-class _Model:
+class _ProgrammeModel:
     """The mixed-integer programme that allocates floor area to rooms and time slots."""
 
     sites: Mapping[str, int]
@@ -157,12 +157,12 @@ class _Model:
     p: int
     reach: Mapping[str, Iterable[str]] | None
     most: list[float] = field(default_factory=list)
-    rows: list[Row] = field(default_factory=list)
+    rows: list[ConstraintRow] = field(default_factory=list)
     low: list[float] = field(default_factory=list)
     high: list[float] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        _sane(self.sites, self.rooms, self.wishes, self.p)
+        _validate_programme_input(self.sites, self.rooms, self.wishes, self.p)
         self.slots = sorted({wish.slot for wish in self.wishes})
         self.near = {
             wish.who: set(self.sites) if self.reach is None else set(self.reach.get(wish.who, ())) & set(self.sites)
@@ -191,7 +191,7 @@ class _Model:
         self.most.append(most)
         return len(self.most) - 1
 
-    def _add_constraint(self, row: Row, low: float, high: float) -> None:
+    def _add_constraint(self, row: ConstraintRow, low: float, high: float) -> None:
         self.rows.append(row)
         self.low.append(low)
         self.high.append(high)
@@ -210,7 +210,7 @@ class _Model:
                     self._add_constraint({self.used[key]: 1, self.on[key]: -room.most_m2}, -np.inf, 0)
                     self._add_constraint({self.used[key]: 1, self.on[key]: -room.least_m2}, 0, np.inf)
                     self._add_constraint({self.on[key]: 1, self.open[site]: -1}, -np.inf, 0)
-                    guests: Row = {
+                    guests: ConstraintRow = {
                         column: room.dm2_per_person
                         for (number, where), column in self.people.items()
                         if where == site and (self.wishes[number].room, self.wishes[number].slot) == key[1:]
@@ -250,15 +250,15 @@ class _Model:
             proven=bound >= unmet,
         )
 
-    def _size_open_rooms(self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]) -> Offered:
+    def _size_open_rooms(self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]) -> OfferedAreas:
         """Return the area of every open room, as large as its users need and no larger."""
-        guests: Offered = dict.fromkeys(on, 0)
+        guests: OfferedAreas = dict.fromkeys(on, 0)
         for (number, site), people in served.items():
             guests[site, self.wishes[number].room, self.wishes[number].slot] += people
         kinds = {room.code: room for room in self.rooms}
         # A room nobody comes to stays shut, but for the sessions it must have.
         open_: dict[str, int] = dict.fromkeys(kinds, 0)
-        offered: Offered = {}
+        offered: OfferedAreas = {}
         for key, people in sorted(guests.items(), key=lambda one: (-one[1], one[0])):
             kind = kinds[key[1]]
             if people or open_[kind.code] < kind.sessions:
@@ -266,7 +266,7 @@ class _Model:
                 offered[key] = max(kind.least_m2, -(-people * kind.dm2_per_person // 10))
         return offered
 
-    def _compute_built_areas(self, offered: Offered) -> dict[tuple[str, str], int]:
+    def _compute_built_areas(self, offered: OfferedAreas) -> dict[tuple[str, str], int]:
         """Return the area to build for each group of rooms at each site: that of its fullest time slot."""
         share = {room.code: room.share for room in self.rooms}
         area: dict[tuple[str, str], int] = {}
@@ -293,8 +293,8 @@ def check_programme(
     """List the errors in a room programme; empty if every constraint holds and the figures are right."""
     kinds = {room.code: room for room in rooms}
     found = [] if len(plan.sites) <= (len(sites) if p is None else p) else ["用的地点比允许的多"]
-    found += _areas(sites, kinds, plan)
-    found += _guests(kinds, wishes, plan, reach)
+    found += _list_area_violations(sites, kinds, plan)
+    found += _list_attendance_violations(kinds, wishes, plan, reach)
     found += [
         f"{room.name}开放的场次少于 {room.sessions}"
         for room in rooms
@@ -305,7 +305,7 @@ def check_programme(
     return found if plan.unmet == wanted - met else [*found, "没有满足的人数算错了"]
 
 
-def _areas(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
+def _list_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
     found = []
     for site in {key[0] for key in (*plan.area, *plan.offered)}:
         built = sum(area for (where, _), area in plan.area.items() if where == site)
@@ -321,7 +321,7 @@ def _areas(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme)
     return found
 
 
-def _guests(
+def _list_attendance_violations(
     kinds: Mapping[str, Room], wishes: Sequence[Wish], plan: Programme, reach: Mapping[str, Iterable[str]] | None
 ) -> list[str]:
     found = []
@@ -341,7 +341,7 @@ def _guests(
     return found
 
 
-def _sane(sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], p: int) -> None:
+def _validate_programme_input(sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], p: int) -> None:
     if not sites or not rooms or not wishes or p < 1:
         raise BadCosts("至少要有一个地点、一种房间和一项需求")
     if min(sites.values()) < 1:
@@ -354,10 +354,10 @@ def _sane(sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish
             raise BadCosts(f"需求里的房间 {wish.room} 不存在")
         if wish.people < 0:
             raise BadCosts(f"{wish.who}的人数是负数")
-    _sane_rooms(sites, rooms, len({wish.slot for wish in wishes}), p)
+    _validate_rooms(sites, rooms, len({wish.slot for wish in wishes}), p)
 
 
-def _sane_rooms(sites: Mapping[str, int], rooms: Sequence[Room], slots: int, p: int) -> None:
+def _validate_rooms(sites: Mapping[str, int], rooms: Sequence[Room], slots: int, p: int) -> None:
     for room in rooms:
         if not 0 < room.least_m2 <= room.most_m2 or room.dm2_per_person < 1 or min(room.sessions, room.priority) < 0:
             raise BadCosts(f"{room.name}的面积、人均面积、场次或优先程度不对")

@@ -10,15 +10,17 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
-from mulin.engines.siting.lagrange import IN, Status
-from mulin.engines.siting.problem import Problem
+from mulin.engines.siting.lagrange import IN, SiteStatus
+from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
-PAIRS = 20_000  # of doors and sites: a second of HiGHS
+MAX_PAIRS = 20_000  # of doors and sites: a second of HiGHS
 ROUNDS = 4
 
 
-def refined(problem: Problem, status: Status, price: Ints, scale: int) -> tuple[Ints, Ints | None]:
+def refine_prices_by_lp(
+    problem: MedianProblem, status: SiteStatus, price: Ints, scale: int
+) -> tuple[Ints, Ints | None]:
     """Return better scaled prices (n,) from the linear relaxation, and the choice of sites (p,) it favours.
 
     If the relaxation is too large to solve, return the given prices and None.
@@ -27,7 +29,7 @@ def refined(problem: Problem, status: Status, price: Ints, scale: int) -> tuple[
     pairs = problem.cost * scale <= price[:, None] * 5 // 4
     chosen = None
     for _ in range(ROUNDS):
-        found = _relaxed(problem, status, pairs, scale) if int(pairs.sum()) <= PAIRS else None
+        found = _solve_lp_relaxation(problem, status, pairs, scale) if int(pairs.sum()) <= MAX_PAIRS else None
         if found is None:
             break
         price, share = found
@@ -39,8 +41,8 @@ def refined(problem: Problem, status: Status, price: Ints, scale: int) -> tuple[
     return price, chosen
 
 
-def _relaxed(
-    problem: Problem, status: Status, pairs: NDArray[np.bool_], scale: int
+def _solve_lp_relaxation(
+    problem: MedianProblem, status: SiteStatus, pairs: NDArray[np.bool_], scale: int
 ) -> tuple[Ints, NDArray[np.float64]] | None:
     """Return the LP's prices (n,) and site openings (m,); a demand with no site among the pairs pays its most."""
     (n, m), unit = problem.cost.shape, float(max(problem.cost.max(), 1))

@@ -52,7 +52,7 @@ class Sums:
                 raise ValueError(message)
 
 
-class _Judge:
+class _PaperEvaluator:
     """The counting rules applied to papers with the same write-ins, whose lines follow their post's own."""
 
     def __init__(self, ballot: Ballot, rules: Rules, written: Iterable[tuple[str, str]]) -> None:
@@ -135,7 +135,7 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
     >>> effective(ballot, Rules(too_many=Voids.BALLOT), Reading("ooox-")).void
     True
     """
-    judge = _Judge(ballot, rules, reading.written)
+    judge = _PaperEvaluator(ballot, rules, reading.written)
     judged = None if reading.void else judge.evaluate_paper(reading)
     if judged is None:
         return Reading(UNCLEAR * len(ballot.lines), void=True)
@@ -144,7 +144,9 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
     return Reading(printed, tuple(sorted(line for line, mark in marks.items() if mark == FOR)))
 
 
-def _sums(ballot: Ballot, papers: int, void: int, posts: dict[str, int], seen: Counter[tuple[str, str, str]]) -> Sums:
+def _build_vote_totals(
+    ballot: Ballot, papers: int, void: int, posts: dict[str, int], seen: Counter[tuple[str, str, str]]
+) -> Sums:
     """Build the totals from the marks counted on valid parts of papers; the rest of each line is blank."""
     order = {post.key: rank for rank, post in enumerate(ballot.posts)}
     written = {(post, name) for post, name, _mark in seen} - set(ballot.lines)
@@ -183,7 +185,7 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     void_posts: Counter[str] = Counter()
     seen: Counter[tuple[str, str, str]] = Counter()
     for written, group in alike.items():
-        judge = _Judge(ballot, rules, written)
+        judge = _PaperEvaluator(ballot, rules, written)
         valid = [judged for judged in map(judge.evaluate_paper, group) if judged]
         void += len(group) - len(valid)
         spoiled = Counter(post for _marks, posts in valid for post in posts)
@@ -195,7 +197,9 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
                 seen[post, name, FOR] += column.count(FOR)
                 seen[post, name, AGAINST] += column.count(AGAINST)
                 seen[post, name, UNCLEAR] += column.count(VOID) - spoiled[post]
-    return _sums(ballot, papers, void, {post.key: void_posts[post.key] + void for post in ballot.posts}, seen)
+    return _build_vote_totals(
+        ballot, papers, void, {post.key: void_posts[post.key] + void for post in ballot.posts}, seen
+    )
 
 
 def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:
@@ -221,4 +225,4 @@ def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:
                 seen[line.post, line.name, FOR] += line.yes
                 seen[line.post, line.name, AGAINST] += line.no
                 seen[line.post, line.name, UNCLEAR] += line.void - table.void_posts[line.post]
-    return _sums(ballot, papers, void, void_posts, seen)
+    return _build_vote_totals(ballot, papers, void, void_posts, seen)

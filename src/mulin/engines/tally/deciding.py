@@ -108,7 +108,7 @@ class Result:
 
 
 @dataclass(frozen=True)
-class _Body:
+class _ElectedBody:
     """The committee being elected: its members so far, and the relatives who may not serve together."""
 
     posts: dict[str, str]
@@ -183,7 +183,7 @@ class _Body:
         return found, tied + tied_women, kept - len(won)
 
 
-def _standing(post: Post, sums: Sums, higher: Counter[str]) -> list[Outcome]:
+def _rank_candidates(post: Post, sums: Sums, higher: Counter[str]) -> list[Outcome]:
     lines = [line for line in sums.lines if line.post == post.key]
     found = [
         Outcome(post.key, line.name, line.yes + higher[line.name], Reason.VOTE_VOID, higher[line.name])
@@ -192,7 +192,9 @@ def _standing(post: Post, sums: Sums, higher: Counter[str]) -> list[Outcome]:
     return sorted(found, key=lambda one: -one.votes)
 
 
-def _out(one: Outcome, ballot: Ballot, body: _Body, needed: int, ineligible: Collection[str]) -> Outcome | None:
+def _find_exclusion_reason(
+    one: Outcome, ballot: Ballot, body: _ElectedBody, needed: int, ineligible: Collection[str]
+) -> Outcome | None:
     """Return the outcome of a candidate who cannot compete for a seat at all, or None if the candidate can."""
     if one.name in ballot.struck:
         return replace(one, reason=Reason.WITHDRAWN)
@@ -240,7 +242,7 @@ def decide(
     base: int = sums.papers - sums.void if rules.base == Base.VALID else getattr(turnout, rules.base)
     majority = (rules.second_majority if ballot.vote > 1 else None) or rules.majority
     needed = majority.least(base) if majority else 1
-    body = _Body({}, frozenset(frozenset(pair) for pair in relatives if pair[0] != pair[1]))
+    body = _ElectedBody({}, frozenset(frozenset(pair) for pair in relatives if pair[0] != pair[1]))
     lowest = max((rank for rank, post in enumerate(ballot.posts) if post.seats), default=0)
     outcomes: list[Outcome] = []
     vacated: list[Outcome] = []
@@ -252,9 +254,13 @@ def decide(
                 vacated.append(gone)
             else:
                 body.posts[name] = post.key
-        standing, tied = _standing(post, sums, higher), 0
+        standing, tied = _rank_candidates(post, sums, higher), 0
         if not wrong:
-            out = {one.name: why for one in standing if (why := _out(one, ballot, body, needed, ineligible))}
+            out = {
+                one.name: why
+                for one in standing
+                if (why := _find_exclusion_reason(one, ballot, body, needed, ineligible))
+            }
             below = [name for lower in ballot.posts[rank + 1 :] for name in lower.held]
             lacking = rules.women - sum(name in women for name in {*body.posts, *below}) if rank == lowest else 0
             running = [one for one in standing if one.name not in out]

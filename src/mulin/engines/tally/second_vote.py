@@ -8,10 +8,10 @@ from mulin.engines.tally.ballot import Ballot, Post
 from mulin.engines.tally.deciding import Outcome, Reason, Result
 from mulin.engines.tally.rules import Rules
 
-STILL_IN = frozenset({Reason.TOO_FEW_VOTES, Reason.OUTVOTED, Reason.SEAT_KEPT})
+RUN_OFF_REASONS = frozenset({Reason.TOO_FEW_VOTES, Reason.OUTVOTED, Reason.SEAT_KEPT})
 
 
-def _best(rest: list[Outcome], seats: int, spare: int) -> set[str]:
+def _select_top_candidates(rest: list[Outcome], seats: int, spare: int) -> set[str]:
     """Return the `seats + spare` best-placed candidates, and everybody tied with the last of them."""
     if seats <= 0 or not rest:
         return set()
@@ -44,10 +44,10 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
         seats, tied_seats = result.open_seats[post.key], result.tied_seats[post.key]
         outcomes = [one for one in result.outcomes if one.post == post.key]
         names = {one.name for one in outcomes if one.tied}
-        rest = [one for one in outcomes if one.reason in STILL_IN and (one.votes or one.name in post.names)]
+        rest = [one for one in outcomes if one.reason in RUN_OFF_REASONS and (one.votes or one.name in post.names)]
         kept = result.kept_for_women if post.key == lowest and not any(name in women for name in names) else 0
-        names |= _best([one for one in rest if one.name in women], kept, rules.spare)
-        names |= _best(rest, seats - tied_seats - kept, rules.spare)
+        names |= _select_top_candidates([one for one in rest if one.name in women], kept, rules.spare)
+        names |= _select_top_candidates(rest, seats - tied_seats - kept, rules.spare)
         order = (*post.names, *sorted(names - set(post.names)))
         posts.append(Post(post.key, seats, tuple(name for name in order if name in names), result.seated[post.key]))
     return Ballot(tuple(posts), ballot.struck, ballot.vote + 1)

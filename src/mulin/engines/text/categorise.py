@@ -10,11 +10,11 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from mulin.engines.text.evidence import Term, terms
-from mulin.engines.text.grams import compact
-from mulin.engines.text.model import LONGEST, Model
+from mulin.engines.text.evidence import Term, extract_influential_terms
+from mulin.engines.text.grams import normalize_without_spaces
+from mulin.engines.text.model import MAX_MESSAGE_LENGTH, Model
 
-_SHORT = 40
+_MAX_TITLE_LENGTH = 40
 
 
 @dataclass(frozen=True)
@@ -57,8 +57,11 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         An empty text gets the most frequent categories and is never sure.
 
     """
-    title, detail = compact(title[:LONGEST]), compact(text[:LONGEST])
-    if not title and len(detail) <= _SHORT:
+    title, detail = (
+        normalize_without_spaces(title[:MAX_MESSAGE_LENGTH]),
+        normalize_without_spaces(text[:MAX_MESSAGE_LENGTH]),
+    )
+    if not title and len(detail) <= _MAX_TITLE_LENGTH:
         title, detail = detail, ""
     views = [(view, part) for view, part in ((model.title, title), (model.detail, detail)) if part]
     readings = [(part, view.extract_features(part)) for view, part in views]
@@ -72,16 +75,16 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
     for rank, at in enumerate(chosen):
         found: dict[str, float] = {}
         for part, influence in felt:
-            for term in terms(part, influence[rank], reasons):
+            for term in extract_influential_terms(part, influence[rank], reasons):
                 found[term.words] = found.get(term.words, 0.0) + term.weight
         ranked = sorted(found.items(), key=lambda item: (-item[1], item[0]))[:reasons]
         evidence = tuple(Term(words, weight) for words, weight in ranked)
         suggestions.append(Suggestion(model.labels[at], float(values[at]), evidence))
-    quality = model.qualities.get(kind_of(title, detail))
+    quality = model.qualities.get(get_message_kind(title, detail))
     sure = quality is not None and margin >= quality.margin and bool(suggestions and suggestions[0].evidence)
     return Ranking(tuple(suggestions), margin, sure)
 
 
-def kind_of(title: str, detail: str) -> str:
+def get_message_kind(title: str, detail: str) -> str:
     """Return which parts a message has (`title`, `detail` or `both`); each kind has its own margin."""
     return ("both" if detail else "title") if title else "detail"

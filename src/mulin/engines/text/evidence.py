@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
-_LONGEST = 8
+_MAX_TERM_LENGTH = 8
 _SHARE_OF_PEAK = 0.3
 
 
@@ -19,7 +19,7 @@ class Term:
     weight: float
 
 
-def terms(text: str, felt: npt.NDArray[np.float64], most: int) -> list[Term]:
+def extract_influential_terms(text: str, felt: npt.NDArray[np.float64], most: int) -> list[Term]:
     """Return the pieces of a text whose characters have the most influence on a category.
 
     Parameters
@@ -39,7 +39,7 @@ def terms(text: str, felt: npt.NDArray[np.float64], most: int) -> list[Term]:
 
     Examples
     --------
-    >>> [t.words for t in terms("楼下路灯不亮", np.array([0, 0.1, 1, 1, 0, 0.2]), 2)]
+    >>> [t.words for t in extract_influential_terms("楼下路灯不亮", np.array([0, 0.1, 1, 1, 0, 0.2]), 2)]
     ['路灯']
 
     """
@@ -49,10 +49,10 @@ def terms(text: str, felt: npt.NDArray[np.float64], most: int) -> list[Term]:
     edges = np.flatnonzero(np.diff(np.concatenate(([False], strong, [False])).astype(np.int8)))
     weight: dict[str, float] = {}
     for begin, end in zip(edges[::2].tolist(), edges[1::2].tolist(), strict=True):
-        for at in range(begin, end, _LONGEST):
-            piece = text[at : min(at + _LONGEST, end)]
+        for at in range(begin, end, _MAX_TERM_LENGTH):
+            piece = text[at : min(at + _MAX_TERM_LENGTH, end)]
             if any(character.isalnum() for character in piece):
-                weight[piece] = weight.get(piece, 0.0) + float(felt[at : min(at + _LONGEST, end)].sum())
+                weight[piece] = weight.get(piece, 0.0) + float(felt[at : min(at + _MAX_TERM_LENGTH, end)].sum())
     if any(len(piece) > 1 for piece in weight):
         weight = {piece: value for piece, value in weight.items() if len(piece) > 1}
     ranked = sorted(weight.items(), key=lambda item: (-item[1], item[0]))

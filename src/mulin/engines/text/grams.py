@@ -23,12 +23,12 @@ Grams = npt.NDArray[np.int64]
 Floats = npt.NDArray[np.float32]
 
 
-def compact(text: str) -> str:
+def normalize_without_spaces(text: str) -> str:
     """Return a text's normal form without spaces, from which n-grams are taken."""
     return normal(text).replace(" ", "")
 
 
-def grams_of(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, npt.NDArray[np.int64]]:
+def extract_ngrams(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, npt.NDArray[np.int64]]:
     """Return every character n-gram of every text, with the index of its text.
 
     Parameters
@@ -45,8 +45,8 @@ def grams_of(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, npt.NDA
 
     Examples
     --------
-    >>> grams, rows = grams_of(["路灯", "灯"], [1, 2])
-    >>> [spelled(g) for g in grams.tolist()], rows.tolist()
+    >>> grams, rows = extract_ngrams(["路灯", "灯"], [1, 2])
+    >>> [decode_ngram(g) for g in grams.tolist()], rows.tolist()
     (['路', '灯', '灯', '路灯'], [0, 0, 1, 0])
 
     """
@@ -66,7 +66,7 @@ def grams_of(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, npt.NDA
     return np.concatenate(grams), np.concatenate(rows)
 
 
-def spelled(gram: int) -> str:
+def decode_ngram(gram: int) -> str:
     """Return the characters of an integer-encoded n-gram."""
     letters = []
     while gram:
@@ -75,9 +75,11 @@ def spelled(gram: int) -> str:
     return "".join(reversed(letters))
 
 
-def _counts(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, npt.NDArray[np.int64], npt.NDArray[np.int64]]:
+def _count_ngrams(
+    texts: Sequence[str], sizes: Sequence[int]
+) -> tuple[Grams, npt.NDArray[np.int64], npt.NDArray[np.int64]]:
     """Return the distinct (text, n-gram) pairs in the order of the texts, with the count of each."""
-    grams, rows = grams_of(texts, sizes)
+    grams, rows = extract_ngrams(texts, sizes)
     order = np.lexsort((grams, rows))
     grams, rows = grams[order], rows[order]
     first = np.ones(len(grams), dtype=bool)
@@ -105,7 +107,7 @@ class Vocabulary:
     @classmethod
     def learn(cls, texts: Sequence[str], sizes: Sequence[int], least: int) -> Vocabulary:
         """Build a vocabulary of the n-grams that occur in at least `least` of the normalised texts."""
-        grams, frequency = np.unique(_counts(texts, sizes)[0], return_counts=True)
+        grams, frequency = np.unique(_count_ngrams(texts, sizes)[0], return_counts=True)
         return cls(tuple(sizes), grams[frequency >= least])
 
     @cached_property
@@ -139,7 +141,7 @@ class Vocabulary:
         [[1.690000057220459, 0.0], [0.0, 0.0]]
 
         """
-        grams, rows, counts = _counts(texts, self.sizes)
+        grams, rows, counts = _count_ngrams(texts, self.sizes)
         columns = self.get_column_indices(grams)
         known = columns >= 0
         starts = np.zeros(len(texts) + 1, dtype=np.int64)
@@ -148,7 +150,7 @@ class Vocabulary:
         return scipy.sparse.csr_matrix((damped, columns[known], starts), shape=(len(texts), self.width))
 
 
-def scaled(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr_matrix:
+def weight_and_normalize_rows(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr_matrix:
     """Multiply each column by its weight, then scale each row to unit length (an empty row stays empty)."""
     data = matrix.data * columns[matrix.indices]
     rows = np.repeat(np.arange(matrix.shape[0]), np.diff(matrix.indptr))
@@ -158,7 +160,7 @@ def scaled(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr
     return scipy.sparse.csr_matrix((data, matrix.indices, matrix.indptr), shape=matrix.shape)
 
 
-def inverse_frequency(matrix: scipy.sparse.csr_matrix) -> Floats:
+def compute_smoothed_idf(matrix: scipy.sparse.csr_matrix) -> Floats:
     """Return each column's inverse document frequency: ln((1 + texts) / (1 + texts with the n-gram)) + 1."""
     frequency = np.bincount(matrix.indices, minlength=matrix.shape[1])
     smooth: Floats = (np.log((1 + matrix.shape[0]) / (1 + frequency)) + 1).astype(np.float32)

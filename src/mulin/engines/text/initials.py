@@ -12,12 +12,23 @@ from functools import lru_cache
 
 ANY = "?"
 _LETTERS = "abcdefghjklmnopqrstwxyz"
-_BEGINS = (
+_LETTER_START_CODES = (
     *(0xB0A1, 0xB0C5, 0xB2C1, 0xB4EE, 0xB6EA, 0xB7A2, 0xB8C1, 0xB9FE, 0xBBF7, 0xBFA6, 0xC0AC, 0xC2E8),
     *(0xC4C3, 0xC5B6, 0xC5BE, 0xC6DA, 0xC8BB, 0xC8F6, 0xCBFA, 0xCDDA, 0xCEF4, 0xD1B9, 0xD4D1),
 )
 _END = 0xD7FA
-_NAMES = {"单": "s", "曾": "z", "解": "x", "仇": "q", "朴": "p", "查": "z", "翟": "z", "乐": "y", "盖": "g", "区": "o"}
+_SURNAME_INITIALS = {
+    "单": "s",
+    "曾": "z",
+    "解": "x",
+    "仇": "q",
+    "朴": "p",
+    "查": "z",
+    "翟": "z",
+    "乐": "y",
+    "盖": "g",
+    "区": "o",
+}
 _OTHER_READINGS = {  # by first letter, the everyday characters that may be read so in a name
     "b": "秘泊便扁辟费佛蕃",
     "c": "长朝重传曾单仇查种藏参禅乘盛沈澄车畜幢涌",
@@ -42,19 +53,19 @@ _OTHER_READINGS = {  # by first letter, the everyday characters that may be read
 
 
 @lru_cache(maxsize=8192)
-def _letter(sign: str) -> str:
+def _get_pinyin_initial(sign: str) -> str:
     if sign.isascii():
         return sign.lower()
     try:
         place = int.from_bytes(sign.encode("gb2312"), "big")
     except UnicodeEncodeError:
         return ANY
-    if not _BEGINS[0] <= place < _END:
+    if not _LETTER_START_CODES[0] <= place < _END:
         return ANY
-    return _LETTERS[bisect_right(_BEGINS, place) - 1]
+    return _LETTERS[bisect_right(_LETTER_START_CODES, place) - 1]
 
 
-def initials(name: str) -> str:
+def get_pinyin_initials(name: str) -> str:
     """Return a name's pinyin initials, with `ANY` for a character whose reading is unknown.
 
     Parameters
@@ -69,42 +80,44 @@ def initials(name: str) -> str:
 
     Examples
     --------
-    >>> initials("王桂芳"), initials("曾志强"), initials("王鑫")
+    >>> get_pinyin_initials("王桂芳"), get_pinyin_initials("曾志强"), get_pinyin_initials("王鑫")
     ('wgf', 'zzq', 'w?')
 
     """
-    read = "".join(map(_letter, name))
-    return _NAMES.get(name[:1], read[:1]) + read[1:]
+    read = "".join(map(_get_pinyin_initial, name))
+    return _SURNAME_INITIALS.get(name[:1], read[:1]) + read[1:]
 
 
-def begins(name: str, typed: str) -> bool:
+def matches_pinyin_initials(name: str, typed: str) -> bool:
     """Return whether typed letters can be the start of a name's pinyin initials, in any reading.
 
     Examples
     --------
-    >>> begins("王桂芳", "wg"), begins("王鑫", "wx"), begins("李志强", "wg"), begins("王", "wg")
+    >>> matches_pinyin_initials("王桂芳", "wg"), matches_pinyin_initials("王鑫", "wx"), matches_pinyin_initials("李志强", "wg"), matches_pinyin_initials("王", "wg")
     (True, True, False, False)
-    >>> begins("乐一心", "lyx"), begins("乐一心", "yyx"), begins("尉迟一心", "ycyx"), begins("甄朝霞", "zzx")
+    >>> matches_pinyin_initials("乐一心", "lyx"), matches_pinyin_initials("乐一心", "yyx"), matches_pinyin_initials("尉迟一心", "ycyx"), matches_pinyin_initials("甄朝霞", "zzx")
     (True, True, True, True)
 
     """
     return len(typed) <= len(name) and all(
-        _letter(sign) in (ANY, letter) or sign in _OTHER_READINGS.get(letter, "")
+        _get_pinyin_initial(sign) in (ANY, letter) or sign in _OTHER_READINGS.get(letter, "")
         for sign, letter in zip(name, typed.casefold(), strict=False)
     )
 
 
-def sound_alike(name: str, other: str) -> bool:
+def names_sound_alike(name: str, other: str) -> bool:
     """Return whether two names may sound alike: one character is the same and the rest have the same initials.
 
     Examples
     --------
-    >>> sound_alike("王桂芳", "王贵方"), sound_alike("张鑫", "章鑫"), sound_alike("张新", "张鑫")
+    >>> names_sound_alike("王桂芳", "王贵方"), names_sound_alike("张鑫", "章鑫"), names_sound_alike("张新", "张鑫")
     (True, True, True)
-    >>> sound_alike("王桂芳", "王桂兰"), sound_alike("王桂", "王桂芳"), sound_alike("张三", "周四")
+    >>> names_sound_alike("王桂芳", "王桂兰"), names_sound_alike("王桂", "王桂芳"), names_sound_alike("张三", "周四")
     (False, False, False)
 
     """
     if len(name) != len(other) or not any(a == b for a, b in zip(name, other, strict=True)):
         return False
-    return all(a == b or ANY in (a, b) for a, b in zip(initials(name), initials(other), strict=True))
+    return all(
+        a == b or ANY in (a, b) for a, b in zip(get_pinyin_initials(name), get_pinyin_initials(other), strict=True)
+    )

@@ -10,13 +10,13 @@ from dataclasses import dataclass, replace
 import numpy as np
 import numpy.typing as npt
 
-from mulin.engines.text.linear import Settings, View
-from mulin.engines.text.quality import Quality, judge
+from mulin.engines.text.linear import ClassifierSettings, NgramClassifier
+from mulin.engines.text.quality import Quality, measure_quality
 
-TITLE = Settings(sizes=(1, 2), cost=1.0, reach=1.0, say=0.6)
-DETAIL = Settings(sizes=(1, 2, 3), cost=0.5, reach=1.4)
-MEASURED = 50  # examples of a kind, before it is said how good the model is on it
-ENOUGH = 200  # and before a margin is published
+TITLE = ClassifierSettings(sizes=(1, 2), cost=1.0, reach=1.0, say=0.6)
+DETAIL = ClassifierSettings(sizes=(1, 2, 3), cost=0.5, reach=1.4)
+MIN_EXAMPLES_TO_MEASURE = 50  # examples of a kind, before it is said how good the model is on it
+MIN_EXAMPLES_FOR_MARGIN = 200  # and before a margin is published
 _PIECE = 60  # characters: the opening and the end of a message's details are much like a title
 _PIECE_SHARE = np.float32(0.3)
 _WORD_SHARE = 0.3, 3.0  # of an example: among very many examples, and while there are few
@@ -25,7 +25,7 @@ _FOLDS = 3
 
 
 @dataclass(frozen=True)
-class Lesson:
+class TrainingSet:
     """The training data: normalised texts with their categories, and each category's keywords."""
 
     titles: list[str]
@@ -34,7 +34,7 @@ class Lesson:
     words: list[tuple[int, str]]
     count: int
 
-    def train_classifiers(self, use: npt.NDArray[np.bool_]) -> tuple[View, View]:
+    def train_classifiers(self, use: npt.NDArray[np.bool_]) -> tuple[NgramClassifier, NgramClassifier]:
         """Train the title and detail classifiers, each on both titles and details, which name the same things."""
         texts: list[str] = []
         classes: list[int] = []
@@ -51,10 +51,14 @@ class Lesson:
         add(((int(self.classes[i]), self.titles[i]) for i in used), np.float32(1))
         add(((int(self.classes[i]), self.details[i]) for i in used), np.float32(1))
         add(self.words, np.float32(np.clip(_MANY / max(len(used), 1), *_WORD_SHARE)))
-        detail = View.train(texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), DETAIL)
+        detail = NgramClassifier.train(
+            texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), DETAIL
+        )
         add(((int(self.classes[i]), self.details[i][:_PIECE]) for i in used), _PIECE_SHARE)
         add(((int(self.classes[i]), self.details[i][-_PIECE:]) for i in used), _PIECE_SHARE)
-        title = View.train(texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE)
+        title = NgramClassifier.train(
+            texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE
+        )
         return title, detail
 
     def cross_validate(self) -> dict[str, Quality]:
@@ -73,8 +77,8 @@ class Lesson:
         values[2] = values[0] + values[1]
         found = {}
         for kind, at, rows in (("title", 0, titled), ("detail", 1, detailed), ("both", 2, titled & detailed)):
-            if rows.sum() >= MEASURED:
-                quality = judge(values[at, rows], self.classes[rows])
+            if rows.sum() >= MIN_EXAMPLES_TO_MEASURE:
+                quality = measure_quality(values[at, rows], self.classes[rows])
                 unsure = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
-                found[kind] = quality if rows.sum() >= ENOUGH else unsure
+                found[kind] = quality if rows.sum() >= MIN_EXAMPLES_FOR_MARGIN else unsure
         return found

@@ -19,13 +19,13 @@ import numpy.typing as npt
 import scipy
 
 from mulin.engines.text import svm
-from mulin.engines.text.grams import Floats, Vocabulary, grams_of, inverse_frequency, scaled
+from mulin.engines.text.grams import Floats, Vocabulary, compute_smoothed_idf, extract_ngrams, weight_and_normalize_rows
 
 _ENOUGH_FOR_RARE = 1000  # from so many texts on, an n-gram that stands in one text only is dropped
 
 
 @dataclass(frozen=True)
-class Settings:
+class ClassifierSettings:
     """The n-gram sizes and training parameters of one classifier.
 
     `cost` is the SVM's penalty for an error and `reach` the length of a text's vector. `say` multiplies
@@ -39,7 +39,7 @@ class Settings:
 
 
 @dataclass(frozen=True)
-class Reading:
+class TextFeatures:
     """One text's n-gram features, with the classifier's weights for them.
 
     Attributes
@@ -89,7 +89,7 @@ class Reading:
 
 
 @dataclass(frozen=True)
-class View:
+class NgramClassifier:
     """A trained linear classifier for message titles or for message details.
 
     Attributes
@@ -112,32 +112,41 @@ class View:
 
     @classmethod
     def train(
-        cls, texts: Sequence[str], classes: npt.NDArray[np.int64], count: int, shares: Floats, settings: Settings
-    ) -> View:
+        cls,
+        texts: Sequence[str],
+        classes: npt.NDArray[np.int64],
+        count: int,
+        shares: Floats,
+        settings: ClassifierSettings,
+    ) -> NgramClassifier:
         """Train a classifier on normalised texts, each with its class and its weight (1 is a full example)."""
         least = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
         vocabulary = Vocabulary.learn(texts, settings.sizes, least)
         counts = vocabulary.build_count_matrix(texts)
-        scale = inverse_frequency(counts) * np.sqrt(_spread(counts, classes, count))
-        weights = svm.fit(_vectors(counts, scale, settings.reach), classes, count, shares * np.float32(settings.cost))
+        scale = compute_smoothed_idf(counts) * np.sqrt(_compute_log_odds_spread(counts, classes, count))
+        weights = svm.fit_linear_svm(
+            _build_feature_vectors(counts, scale, settings.reach), classes, count, shares * np.float32(settings.cost)
+        )
         # Kept in half precision, so that a stored model answers exactly as the one just trained.
         weights *= np.float32(settings.say)
-        return cls(vocabulary, scale.astype(np.float16).astype(np.float32), _half(weights), settings.reach)
+        return cls(vocabulary, scale.astype(np.float16).astype(np.float32), _round_to_float16(weights), settings.reach)
 
     def values(self, texts: Sequence[str]) -> Floats:
         """Return the decision values of normalised texts, shape (n, k)."""
-        values: Floats = _vectors(self.vocabulary.build_count_matrix(texts), self.scale, self.reach) @ self.weights
+        values: Floats = (
+            _build_feature_vectors(self.vocabulary.build_count_matrix(texts), self.scale, self.reach) @ self.weights
+        )
         return values
 
-    def extract_features(self, text: str) -> Reading:
+    def extract_features(self, text: str) -> TextFeatures:
         """Return one normalised text's n-gram features; faster than building a matrix of one row."""
-        columns = [self.vocabulary.get_column_indices(grams_of([text], [n])[0]) for n in self.vocabulary.sizes]
+        columns = [self.vocabulary.get_column_indices(extract_ngrams([text], [n])[0]) for n in self.vocabulary.sizes]
         everywhere = np.concatenate(columns)
         held, counts = np.unique(everywhere[everywhere >= 0], return_counts=True)
         part = (1 + np.log(counts)) * self.scale[held].astype(np.float64)
         length = float(np.sqrt((part * part).sum())) or 1.0
         vector = (part * (self.reach / length)).astype(np.float64)
-        return Reading(tuple(columns), held, counts, vector, self.weights[held], self.weights[-1])
+        return TextFeatures(tuple(columns), held, counts, vector, self.weights[held], self.weights[-1])
 
     def to_bytes(self) -> bytes:
         """Serialise the classifier, with 8 bytes per n-gram and 2 per weight."""
@@ -153,7 +162,7 @@ class View:
         return out.getvalue()
 
     @classmethod
-    def from_bytes(cls, data: bytes) -> View:
+    def from_bytes(cls, data: bytes) -> NgramClassifier:
         """Load a serialised classifier, refusing any pickled objects in it."""
         with np.load(io.BytesIO(data), allow_pickle=False) as held:
             vocabulary = Vocabulary(tuple(held["sizes"].tolist()), held["grams"].astype(np.int64))
@@ -164,12 +173,14 @@ class View:
         return cls(vocabulary, scale, weights, reach)
 
 
-def _half(weights: Floats) -> Floats:
+def _round_to_float16(weights: Floats) -> Floats:
     rounded: Floats = weights.astype(np.float16).astype(np.float32)
     return rounded
 
 
-def _spread(counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int) -> npt.NDArray[np.float64]:
+def _compute_log_odds_spread(
+    counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int
+) -> npt.NDArray[np.float64]:
     """Return the standard deviation over the classes of each n-gram's add-one smoothed log-odds."""
     rows = np.repeat(classes, np.diff(counts.indptr))
     cells = np.bincount(rows * counts.shape[1] + counts.indices, minlength=count * counts.shape[1])
@@ -182,9 +193,9 @@ def _spread(counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], cou
     return spread if count > 1 else np.ones(counts.shape[1])
 
 
-def _vectors(counts: scipy.sparse.csr_matrix, scale: Floats, reach: float) -> scipy.sparse.csr_matrix:
+def _build_feature_vectors(counts: scipy.sparse.csr_matrix, scale: Floats, reach: float) -> scipy.sparse.csr_matrix:
     """Return the texts' feature vectors, with a final column of ones for the bias."""
-    vectors = scaled(counts, scale) * np.float32(reach)
+    vectors = weight_and_normalize_rows(counts, scale) * np.float32(reach)
     return scipy.sparse.hstack(
         [vectors, scipy.sparse.csr_matrix(np.ones((counts.shape[0], 1), np.float32))], format="csr"
     )

@@ -14,12 +14,12 @@ from dataclasses import asdict, dataclass
 
 import numpy as np
 
-from mulin.engines.text.grams import Floats, compact
-from mulin.engines.text.lesson import MEASURED, Lesson
-from mulin.engines.text.linear import View
+from mulin.engines.text.grams import Floats, normalize_without_spaces
+from mulin.engines.text.lesson import MIN_EXAMPLES_TO_MEASURE, TrainingSet
+from mulin.engines.text.linear import NgramClassifier
 from mulin.engines.text.quality import Quality
 
-LONGEST = 20_000  # characters of a message that are read
+MAX_MESSAGE_LENGTH = 20_000  # characters of a message that are read
 
 _MAGIC = b"MULIN-CATEGORIES"
 _VERSION = 2
@@ -57,8 +57,8 @@ class Model:
     """
 
     labels: tuple[str, ...]
-    title: View
-    detail: View
+    title: NgramClassifier
+    detail: NgramClassifier
     examples: int
     qualities: Mapping[str, Quality]
 
@@ -122,8 +122,8 @@ class Model:
         if sum(lengths) != len(body) or hashlib.sha256(body).digest() != digest:
             raise ModelError("the model is damaged")
         about = json.loads(body[: lengths[0]])
-        title = View.from_bytes(body[lengths[0] : lengths[0] + lengths[1]])
-        detail = View.from_bytes(body[lengths[0] + lengths[1] :])
+        title = NgramClassifier.from_bytes(body[lengths[0] : lengths[0] + lengths[1]])
+        detail = NgramClassifier.from_bytes(body[lengths[0] + lengths[1] :])
         qualities = {
             kind: Quality(**{**quality, "table": tuple(map(tuple, quality["table"]))})
             for kind, quality in about["qualities"].items()
@@ -158,16 +158,23 @@ def train(
     '路灯'
 
     """
-    known = [(e.label, compact(e.title[:LONGEST]), compact(e.detail[:LONGEST])) for e in examples]
-    taught = [(label, compact(word)) for label, of_label in (words or {}).items() for word in of_label]
+    known = [
+        (
+            e.label,
+            normalize_without_spaces(e.title[:MAX_MESSAGE_LENGTH]),
+            normalize_without_spaces(e.detail[:MAX_MESSAGE_LENGTH]),
+        )
+        for e in examples
+    ]
+    taught = [(label, normalize_without_spaces(word)) for label, of_label in (words or {}).items() for word in of_label]
     labels = tuple(sorted({label for label, *_ in known} | {label for label, _ in taught}))
     if not labels:
         raise ValueError("no category to learn")
     place = {label: at for at, label in enumerate(labels)}
     classes = np.array([place[label] for label, *_ in known], np.int64)
     titles, details = [title for _, title, _ in known], [detail for *_, detail in known]
-    lesson = Lesson(titles, details, classes, [(place[label], word) for label, word in taught], len(labels))
+    lesson = TrainingSet(titles, details, classes, [(place[label], word) for label, word in taught], len(labels))
     everything = np.ones(len(known), bool)
     title_view, detail_view = lesson.train_classifiers(everything)
-    qualities = lesson.cross_validate() if measure and len(known) >= MEASURED else {}
+    qualities = lesson.cross_validate() if measure and len(known) >= MIN_EXAMPLES_TO_MEASURE else {}
     return Model(labels, title_view, detail_view, len(known), qualities)

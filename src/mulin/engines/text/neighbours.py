@@ -12,10 +12,10 @@ import scipy
 
 _CHUNK = 1000
 Numbers = npt.NDArray[np.int64]
-Found = tuple[Numbers, Numbers, npt.NDArray[np.float32]]
+NeighbourArrays = tuple[Numbers, Numbers, npt.NDArray[np.float32]]
 
 
-def graph(vectors: scipy.sparse.csr_matrix, most: int, least: float) -> scipy.sparse.csr_matrix:
+def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: float) -> scipy.sparse.csr_matrix:
     """Build a symmetric graph that joins each vector to its nearest neighbours by cosine.
 
     Parameters
@@ -35,18 +35,18 @@ def graph(vectors: scipy.sparse.csr_matrix, most: int, least: float) -> scipy.sp
     Examples
     --------
     >>> x = scipy.sparse.csr_matrix(np.array([[1, 0], [0.8, 0.6], [0, 1]], np.float32))
-    >>> graph(x, 1, 0.5).toarray().round(1).tolist()
+    >>> build_neighbour_graph(x, 1, 0.5).toarray().round(1).tolist()
     [[0.0, 0.800000011920929, 0.0], [0.800000011920929, 0.0, 0.6000000238418579], [0.0, 0.6000000238418579, 0.0]]
 
     """
-    narrow = _narrow(vectors)
-    rows, columns, values = _nearest(narrow, most, least)
+    narrow = _drop_unused_columns(vectors)
+    rows, columns, values = _find_nearest_rows(narrow, most, least)
     shape = (vectors.shape[0], vectors.shape[0])
     directed = scipy.sparse.csr_matrix((values.clip(max=1), (rows, columns)), shape, dtype=np.float32)
     return directed.maximum(directed.T).tocsr()
 
 
-def _narrow(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
+def _drop_unused_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     """Return the matrix with only its used columns, the most frequent first."""
     _used, column, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
     rank = np.empty(len(frequency), np.int32)
@@ -59,7 +59,7 @@ def _narrow(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     return narrow
 
 
-def _nearest(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> Found:
+def _find_nearest_rows(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> NeighbourArrays:
     """Return each row's nearest neighbours as arrays of row, column and cosine."""
     across = narrow.T.tocsr()
     rows, columns, values = [np.zeros(0, np.int64)], [np.zeros(0, np.int64)], [np.zeros(0, np.float32)]

@@ -41,7 +41,7 @@ class Gazetteer:
         found: dict[str, dict[str, None]] = {}
         for place, own in names.items():
             for name in own:
-                folded = "".join(map(_fold, name.strip()))
+                folded = "".join(map(_fold_width_and_case, name.strip()))
                 if not folded:
                     raise ValueError(f"an empty name for {place}")
                 found.setdefault(folded, {})[place] = None
@@ -56,7 +56,7 @@ class Gazetteer:
         for length in self._lengths.get(text[start], ()):
             end = start + length
             places = self._places.get(text[start:end]) if end <= len(text) else None
-            if places and not _inside(text, start) and not _inside(text, end):
+            if places and not _is_inside_ascii_token(text, start) and not _is_inside_ascii_token(text, end):
                 return end, places
         return None
 
@@ -84,7 +84,7 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
     folded: list[str] = []
     origin: list[int] = []
     for at, character in enumerate(text):
-        letters = _fold(character)
+        letters = _fold_width_and_case(character)
         folded.append(letters)
         origin.extend([at] * len(letters))
     plain = "".join(folded)
@@ -100,11 +100,11 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
     return spans
 
 
-def _fold(character: str) -> str:
+def _fold_width_and_case(character: str) -> str:
     return unicodedata.normalize("NFKC", character).casefold()
 
 
-def _inside(text: str, at: int) -> bool:
+def _is_inside_ascii_token(text: str, at: int) -> bool:
     """Return whether position `at` lies inside a number or a Latin word."""
     if not 0 < at < len(text):
         return False

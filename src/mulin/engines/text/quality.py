@@ -10,8 +10,8 @@ import numpy.typing as npt
 
 from mulin.engines.text.grams import Floats
 
-_SURE = 0.98  # wanted of what is filed by itself
-_FEWEST = 100  # cases above a margin, before it is published
+_REQUIRED_PRECISION = 0.98  # wanted of what is filed by itself
+_MIN_CASES_ABOVE_MARGIN = 100  # cases above a margin, before it is published
 _Z = 1.645  # one-sided 95 %
 
 
@@ -45,7 +45,7 @@ class Quality:
     table: tuple[tuple[int, ...], ...]
 
 
-def judge(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
+def measure_quality(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
     """Measure a categoriser by comparing held-out decision values, shape (n, k), with the true classes."""
     order = np.argsort(-values, axis=1, kind="stable")
     right = order[:, 0] == classes
@@ -54,21 +54,23 @@ def judge(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
     by_lead = np.argsort(-lead, kind="stable")
     kept = np.arange(1, len(lead) + 1)
     correct = np.cumsum(right[by_lead])
-    good = np.flatnonzero((kept >= _FEWEST) & (_at_least(correct, kept) >= _SURE))
+    good = np.flatnonzero(
+        (kept >= _MIN_CASES_ABOVE_MARGIN) & (_wilson_lower_bound(correct, kept) >= _REQUIRED_PRECISION)
+    )
     filed = int(good[-1]) + 1 if len(good) else 0
     return Quality(
         examples=len(classes),
-        macro_f1=macro_f1(classes, order[:, 0], values.shape[1]),
+        macro_f1=compute_macro_f1(classes, order[:, 0], values.shape[1]),
         accuracy=float(right.mean()),
         top3=float((order[:, :3] == classes[:, None]).any(axis=1).mean()),
         margin=float(lead[by_lead[filed - 1]]) if filed else math.inf,
         filed=filed / len(classes),
         filed_right=float(correct[filed - 1] / filed) if filed else 0.0,
-        table=tuple(map(tuple, confusions(classes, order[:, 0], values.shape[1]).tolist())),
+        table=tuple(map(tuple, build_confusion_matrix(classes, order[:, 0], values.shape[1]).tolist())),
     )
 
 
-def _at_least(right: npt.NDArray[np.int64], of: npt.NDArray[np.int64]) -> npt.NDArray[np.float64]:
+def _wilson_lower_bound(right: npt.NDArray[np.int64], of: npt.NDArray[np.int64]) -> npt.NDArray[np.float64]:
     """Return the one-sided 95 % lower Wilson bound of a proportion."""
     share, z2 = right / of, _Z * _Z
     middle = share + z2 / (2 * of)
@@ -77,21 +79,23 @@ def _at_least(right: npt.NDArray[np.int64], of: npt.NDArray[np.int64]) -> npt.ND
     return bound
 
 
-def macro_f1(truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], count: int) -> float:
+def compute_macro_f1(truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], count: int) -> float:
     """Return the mean F1 score over the classes that occur.
 
     Examples
     --------
-    >>> macro_f1(np.array([0, 0, 1]), np.array([0, 1, 1]), 3)
+    >>> compute_macro_f1(np.array([0, 0, 1]), np.array([0, 1, 1]), 3)
     0.6666666666666666
 
     """
-    table = confusions(truth, said, count)
+    table = build_confusion_matrix(truth, said, count)
     occur = table.sum(axis=0) + table.sum(axis=1)
     scores = 2 * np.diagonal(table)[occur > 0] / occur[occur > 0]
     return float(scores.mean()) if len(scores) else 0.0
 
 
-def confusions(truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], count: int) -> npt.NDArray[np.int64]:
+def build_confusion_matrix(
+    truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], count: int
+) -> npt.NDArray[np.int64]:
     """Count how often each true class (row) was predicted as each class (column)."""
     return np.bincount(truth * count + said, minlength=count * count).reshape(count, count)

@@ -19,7 +19,7 @@ _PUNCTUATION = re.compile(
     rf"""[。、;?!"“”‘’()\[\]《》〈〉【】「」『』·•…—]|(?<![0-9])[,:]|[,:](?![0-9])"""
     rf"""|(?<=[{_HAN}])[-.~/+]+(?![0-9a-z])|(?<![0-9a-z])[-.~/+]+(?=[{_HAN}])"""
 )
-_ASKING = re.compile(
+_QUESTION_WORDS = re.compile(
     r"请问|我想问?|我要|为什么|有没有|是不是|能不能|可不可以|多少钱|多久|几点"
     r"|(?:应?该|要)?(?:怎么样?|怎样|如何|咋)(?:办理|申请|办|弄|回事)?"
     r"|[在去到]?哪[里儿]?(?!些)(?:可以|能)?(?:办理|申请|办|有)?"
@@ -27,17 +27,17 @@ _ASKING = re.compile(
     r"|[吗呢](?= |$)"
     r"|\b(?:how (?:do|can) i|how to|where (?:do|can) i|where is)(?: (?:get|find|apply for))?(?: (?:an?|the|my))?\b"
 )
-_DOING = re.compile(rf"^(?:办理|申请|办)(?=[{_HAN}]{{2}})")
-_COUNTED = re.compile(
+_LEADING_VERB = re.compile(rf"^(?:办理|申请|办)(?=[{_HAN}]{{2}})")
+_NUMBERED_WORD = re.compile(
     r"(?<![0-9零一二两三四五六七八九十百千])第?"
     r"(?P<number>[1-9][0-9]?|[二三四五六七八九]?十[一二三四五六七八九]?|[一二两三四五六七八九])"
     r" ?(?P<what>号楼|#楼|幢|栋|棟|单元|楼|层|组|期|号)"
 )
-_FIRM = re.compile(rf"(?<=[{_HAN}]{{2}})(?:股份)?(?:有限)?(?:责任)?公司$")
+_COMPANY_SUFFIX = re.compile(rf"(?<=[{_HAN}]{{2}})(?:股份)?(?:有限)?(?:责任)?公司$")
 _EVEN_RUN = re.compile(rf"(?:[{_HAN}]{{2}}){{2,}}")
 
 
-def read_question(text: str) -> list[Spellings]:
+def parse_search_question(text: str) -> list[Spellings]:
     """Split a search question into words, each of which a matching text must contain in some spelling.
 
     Punctuation parts words, question words are dropped, and a number before 号楼, 单元 and the like may be written in
@@ -55,31 +55,31 @@ def read_question(text: str) -> list[Spellings]:
 
     Examples
     --------
-    >>> read_question("电梯，加装")
+    >>> parse_search_question("电梯，加装")
     [('电梯',), ('加装',)]
-    >>> read_question("请问居住证怎么办？")
+    >>> parse_search_question("请问居住证怎么办？")
     [('居住证',)]
-    >>> read_question("二单元漏水")
+    >>> parse_search_question("二单元漏水")
     [('二单元', '2单元', '2 单元'), ('漏水',)]
 
     """
     typed = normal(text)
     parted = _PUNCTUATION.sub(" ", typed)
-    meant, asked = _ASKING.subn(" ", parted)
+    meant, asked = _QUESTION_WORDS.subn(" ", parted)
     if asked:
-        meant = " ".join(_DOING.sub("", word) for word in meant.split())
+        meant = " ".join(_LEADING_VERB.sub("", word) for word in meant.split())
     rest = next((one for one in (meant, parted) if one.strip()), typed)
     words: list[Spellings] = []
     end = 0
-    for found in _COUNTED.finditer(rest):
+    for found in _NUMBERED_WORD.finditer(rest):
         words += [(word,) for word in rest[end : found.start()].split()]
-        words.append(_spell_counted(found[0], found["number"], found["what"]))
+        words.append(_list_number_spellings(found[0], found["number"], found["what"]))
         end = found.end()
     words += [(word,) for word in rest[end:].split()]
     return list(dict.fromkeys(words))
 
 
-def _spell_counted(typed: str, number: str, what: str) -> Spellings:
+def _list_number_spellings(typed: str, number: str, what: str) -> Spellings:
     if number.isascii():
         value = int(number)
     else:
@@ -98,7 +98,7 @@ def build_number_pattern(spellings: Spellings) -> str:
     Parameters
     ----------
     spellings
-        One word of `read_question`.
+        One word of `parse_search_question`.
 
     Returns
     -------
@@ -107,7 +107,7 @@ def build_number_pattern(spellings: Spellings) -> str:
 
     Examples
     --------
-    >>> pattern = build_number_pattern(read_question("7号楼")[0])
+    >>> pattern = build_number_pattern(parse_search_question("7号楼")[0])
     >>> [bool(re.search(pattern, text)) for text in ("7幢", "17幢", "二十七号楼", "周一7号楼", "十七号楼和七号楼")]
     [True, False, False, True, True]
     >>> build_number_pattern(("电梯",))
@@ -123,7 +123,7 @@ def build_number_pattern(spellings: Spellings) -> str:
     return "|".join(f"(^|[^{longer}])({'|'.join(ways)})" for longer, ways in after.items())
 
 
-def loosen_question(text: str) -> str:
+def broaden_search_question(text: str) -> str:
     """Split a search question into shorter words, for a retry when nothing matched.
 
     Most Chinese words have two characters, so a run of even length is cut into pairs, which may then stand in any
@@ -141,12 +141,12 @@ def loosen_question(text: str) -> str:
 
     Examples
     --------
-    >>> loosen_question("电梯加装"), loosen_question("桂花物业有限公司"), loosen_question("居住证")
+    >>> broaden_search_question("电梯加装"), broaden_search_question("桂花物业有限公司"), broaden_search_question("居住证")
     ('电梯 加装', '桂花 物业', '居住证')
 
     """
     words = []
-    for typed, *others in read_question(text):
-        word = typed if others else _FIRM.sub("", typed)
+    for typed, *others in parse_search_question(text):
+        word = typed if others else _COMPANY_SUFFIX.sub("", typed)
         words += re.findall("..", word) if not others and _EVEN_RUN.fullmatch(word) else [word]
     return " ".join(words)

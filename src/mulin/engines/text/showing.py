@@ -8,12 +8,12 @@ from typing import NamedTuple
 
 from mulin.engines.text.tokens import normal
 
-AROUND = 60  # characters shown in all, when there are more
+EXCERPT_LENGTH = 60  # characters shown in all, when there are more
 BEFORE = 15  # of them before the first word found
-CUT = "…"
+ELLIPSIS = "…"
 
 
-class Piece(NamedTuple):
+class ExcerptPart(NamedTuple):
     """A run of characters in an excerpt, and whether it matches a search word."""
 
     text: str
@@ -21,11 +21,11 @@ class Piece(NamedTuple):
 
 
 @lru_cache(maxsize=20_000)
-def _folded(character: str) -> str:
+def _normalize_character(character: str) -> str:
     return " " if character.isspace() else normal(character)
 
 
-def spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
+def find_match_spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
     """Return the non-overlapping (start, end) positions of the search words in a text.
 
     Parameters
@@ -38,13 +38,13 @@ def spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
 
     Examples
     --------
-    >>> spans("三单元ＡＢＣ路灯", ("abc", "灯"))
+    >>> find_match_spans("三单元ＡＢＣ路灯", ("abc", "灯"))
     [(3, 6), (7, 8)]
 
     """
     folded, origin = [], []
     for place, character in enumerate(text):
-        for sign in _folded(character):
+        for sign in _normalize_character(character):
             folded.append(sign)
             origin.append(place)
     plain, hits = "".join(folded), []
@@ -62,31 +62,31 @@ def spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
     return joined
 
 
-def excerpt(text: str, words: Sequence[str], around: int = AROUND) -> list[Piece]:
+def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_LENGTH) -> list[ExcerptPart]:
     """Return the text around the first match as marked parts, with an ellipsis wherever it was cut.
 
     Examples
     --------
-    >>> excerpt("路灯坏了", ("灯",))
+    >>> build_search_excerpt("路灯坏了", ("灯",))
     [Piece(text='路', found=False), Piece(text='灯', found=True), Piece(text='坏了', found=False)]
-    >>> "".join(piece.text for piece in excerpt("一" * 100 + "灯" + "二" * 100, ("灯",), around=6))
+    >>> "".join(piece.text for piece in build_search_excerpt("一" * 100 + "灯" + "二" * 100, ("灯",), around=6))
     '…一灯二二二二…'
 
     """
-    hits = spans(text, words)
+    hits = find_match_spans(text, words)
     start, stop = 0, len(text)
     if stop > around:
         first = hits[0][0] if hits else 0
         start = max(0, min(first - min(BEFORE, around // 4), stop - around))
         stop = start + around
-    pieces = [Piece(CUT, found=False)] if start else []
+    pieces = [ExcerptPart(ELLIPSIS, found=False)] if start else []
     at = start
     for left, right in [(max(left, start), min(right, stop)) for left, right in hits]:
         if left < right:
             if at < left:
-                pieces.append(Piece(text[at:left], found=False))
-            pieces.append(Piece(text[left:right], found=True))
+                pieces.append(ExcerptPart(text[at:left], found=False))
+            pieces.append(ExcerptPart(text[left:right], found=True))
             at = right
     if at < stop:
-        pieces.append(Piece(text[at:stop], found=False))
-    return [*pieces, Piece(CUT, found=False)] if stop < len(text) else pieces
+        pieces.append(ExcerptPart(text[at:stop], found=False))
+    return [*pieces, ExcerptPart(ELLIPSIS, found=False)] if stop < len(text) else pieces

@@ -7,10 +7,18 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from mulin.engines.text.grams import Floats, compact, grams_of
-from mulin.engines.text.sketch import COLUMNS, KEPT, Columns, column_of, columns_of, heaviest, idf
+from mulin.engines.text.grams import Floats, extract_ngrams, normalize_without_spaces
+from mulin.engines.text.sketch import (
+    COLUMNS,
+    NGRAMS_PER_MESSAGE,
+    Columns,
+    compute_idf_weights,
+    count_hashed_ngrams,
+    hash_ngrams,
+    keep_heaviest_ngrams,
+)
 
-_EVERYBODYS = 0.1  # a pair of characters in a larger share of the messages is no reason
+_COMMON_BIGRAM_SHARE = 0.1  # a pair of characters in a larger share of the messages is no reason
 _FEW = 3
 
 
@@ -25,7 +33,7 @@ class Match:
 class Index:
     """An in-memory similarity index of messages, stored by key.
 
-    Each n-gram lists where it stands in the messages' vectors, `KEPT` entries a message. Frequencies are those of the
+    Each n-gram lists where it stands in the messages' vectors, `NGRAMS_PER_MESSAGE` entries a message. Frequencies are those of the
     moment a message comes in: build the index anew at night, so that early messages are weighed like late ones.
 
     Parameters
@@ -75,8 +83,8 @@ class Index:
         self._keys.append(key)
         self._places[key] = place
         found, weights = self._build_tfidf_vector(columns, damped)
-        self._weights.extend(weights + [0.0] * (KEPT - len(weights)))
-        for entry, column in enumerate(found, place * KEPT):
+        self._weights.extend(weights + [0.0] * (NGRAMS_PER_MESSAGE - len(weights)))
+        for entry, column in enumerate(found, place * NGRAMS_PER_MESSAGE):
             known = self._entries.get(column)
             if known is None:
                 self._entries[column] = entry
@@ -96,7 +104,9 @@ class Index:
         """
         place = self._places.pop(key)
         self._keys[place] = None
-        self._weights[place * KEPT : (place + 1) * KEPT] = array("f", [0.0] * KEPT)
+        self._weights[place * NGRAMS_PER_MESSAGE : (place + 1) * NGRAMS_PER_MESSAGE] = array(
+            "f", [0.0] * NGRAMS_PER_MESSAGE
+        )
 
     def similar(self, text: str, most: int = 5, *, title: str = "", least: float = 0.1) -> list[Match]:
         """Return the most similar messages, best first, with ties in the order they were added.
@@ -123,7 +133,7 @@ class Index:
         entries = np.concatenate(lists)
         asked = np.repeat([weight for _, weight in held], [len(known) for known in lists])
         stored = np.frombuffer(self._weights, np.float32)[entries]
-        scores = np.bincount(entries // KEPT, asked * stored, len(self._keys))
+        scores = np.bincount(entries // NGRAMS_PER_MESSAGE, asked * stored, len(self._keys))
         near = np.flatnonzero(scores >= least)
         near = near[np.argsort(-scores[near].round(9), kind="stable")][:most]
         keys = ((self._keys[place], float(scores[place])) for place in near.tolist())
@@ -147,14 +157,14 @@ class Index:
         """
         letters, origin = [], []
         for at, character in enumerate(other):
-            for letter in compact(character):
+            for letter in normalize_without_spaces(character):
                 letters.append(letter)
                 origin.append(at)
         plain = "".join(letters)
-        here, _ = grams_of([plain], (2,))
-        asked, _ = grams_of([compact(text)], (2,))
-        few = max(_FEW, _EVERYBODYS * (len(self._keys) + self._others))
-        strong = np.isin(here, asked) & (self._frequency[column_of(here)] <= few)
+        here, _ = extract_ngrams([plain], (2,))
+        asked, _ = extract_ngrams([normalize_without_spaces(text)], (2,))
+        few = max(_FEW, _COMMON_BIGRAM_SHARE * (len(self._keys) + self._others))
+        strong = np.isin(here, asked) & (self._frequency[hash_ngrams(here)] <= few)
         spans: list[tuple[int, int]] = []
         for at in np.flatnonzero(strong).tolist():
             if not plain[at : at + 2].isalnum():
@@ -166,10 +176,10 @@ class Index:
         return spans
 
     def _count_hashed_ngrams(self, text: str, title: str) -> tuple[Columns, Floats]:
-        _, columns, damped = columns_of([title], [text])
+        _, columns, damped = count_hashed_ngrams([title], [text])
         return columns, damped
 
     def _build_tfidf_vector(self, columns: Columns, damped: Floats) -> tuple[list[int], list[float]]:
-        weights = damped * idf(self._frequency[columns], len(self._keys) + self._others)
-        vector = heaviest(np.zeros(len(columns), np.int64), columns, weights, 1)
+        weights = damped * compute_idf_weights(self._frequency[columns], len(self._keys) + self._others)
+        vector = keep_heaviest_ngrams(np.zeros(len(columns), np.int64), columns, weights, 1)
         return vector.indices.tolist(), vector.data.tolist()

@@ -10,19 +10,19 @@ DOTS = "·•‧・."  # between the parts of a name
 
 
 @cache
-def _order() -> str:
+def _load_stroke_order() -> str:
     lines = Path(__file__).with_name("strokes.txt").read_text(encoding="utf-8").splitlines()
     return "".join(line for line in lines if not line.startswith("#"))
 
 
-def _rank(sign: str) -> int:
+def _get_stroke_rank(sign: str) -> int:
     if sign in DOTS:
         return -1
-    found = _order().find(sign)
-    return found if found >= 0 else len(_order()) + ord(sign)
+    found = _load_stroke_order().find(sign)
+    return found if found >= 0 else len(_load_stroke_order()) + ord(sign)
 
 
-def stroke_key(name: str) -> tuple[int, ...]:
+def get_stroke_sort_key(name: str) -> tuple[int, ...]:
     """Return a key that sorts names by each character's strokes; within a surname, two-character names first.
 
     Parameters
@@ -32,10 +32,10 @@ def stroke_key(name: str) -> tuple[int, ...]:
 
     Examples
     --------
-    >>> sorted(["张三", "李小满", "李四", "王五", "丁一", "杨柳", "𠮷安"], key=stroke_key)
+    >>> sorted(["张三", "李小满", "李四", "王五", "丁一", "杨柳", "𠮷安"], key=get_stroke_sort_key)
     ['丁一', '王五', '𠮷安', '李四', '李小满', '杨柳', '张三']
-    >>> sorted(["阿依古丽·买买提", "阿依·木拉", "王一一", "王 二"], key=stroke_key)
+    >>> sorted(["阿依古丽·买买提", "阿依·木拉", "王一一", "王 二"], key=get_stroke_sort_key)
     ['王 二', '王一一', '阿依·木拉', '阿依古丽·买买提']
     """
-    ranks = [_rank(sign) for sign in normalize("NFKC", name) if not sign.isspace()]
+    ranks = [_get_stroke_rank(sign) for sign in normalize("NFKC", name) if not sign.isspace()]
     return (*ranks[:1], int(len(ranks) > 2), *ranks[1:])

@@ -23,7 +23,7 @@ _HALVINGS = 12
 _INNER = 25
 
 
-def fit(
+def fit_linear_svm(
     rows: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int, costs: Floats, *, tolerance: float = 0.01
 ) -> Floats:
     """Train a one-against-the-rest linear SVM, with one hyperplane per class.
@@ -49,7 +49,7 @@ def fit(
     Examples
     --------
     >>> x = scipy.sparse.csr_matrix(np.array([[1, 0], [1, 0], [0, 1]], np.float32))
-    >>> weights = fit(x, np.array([0, 0, 1]), 2, np.full(3, 10, np.float32))
+    >>> weights = fit_linear_svm(x, np.array([0, 0, 1]), 2, np.full(3, 10, np.float32))
     >>> (x @ weights).argmax(axis=1).tolist()
     [0, 0, 1]
 
@@ -65,16 +65,19 @@ def fit(
         slack = 1 - signs * values
         inside = slack > 0
         gradient = weights - 2 * (across @ (cost * signs * np.where(inside, slack, 0)))
-        length = np.sqrt(_dot(gradient, gradient))
+        length = np.sqrt(_dot_per_column(gradient, gradient))
         start = length if start is None else start
         if (length <= tolerance * start).all():
             break
-        step = _newton_step(rows, across, gradient, np.where(inside, 2 * cost, np.float32(0)))
+        step = _solve_newton_step(rows, across, gradient, np.where(inside, 2 * cost, np.float32(0)))
         moved = rows @ step
-        slope, now = _dot(gradient, step), _loss(weights, values, signs, cost)
+        slope, now = _dot_per_column(gradient, step), _squared_hinge_loss(weights, values, signs, cost)
         share = np.ones(count, np.float32)
         for _ in range(_HALVINGS):
-            too_far = _loss(weights + share * step, values + share * moved, signs, cost) > now + 1e-4 * share * slope
+            too_far = (
+                _squared_hinge_loss(weights + share * step, values + share * moved, signs, cost)
+                > now + 1e-4 * share * slope
+            )
             if not too_far.any():
                 break
             share = np.where(too_far, share / 2, share).astype(np.float32)
@@ -83,32 +86,34 @@ def fit(
     return weights
 
 
-def _dot(a: Floats, b: Floats) -> npt.NDArray[np.float64]:
+def _dot_per_column(a: Floats, b: Floats) -> npt.NDArray[np.float64]:
     products: npt.NDArray[np.float64] = np.einsum("dk,dk->k", a, b, dtype=np.float64)
     return products
 
 
-def _loss(weights: Floats, values: Floats, signs: Floats, cost: Floats) -> npt.NDArray[np.float64]:
+def _squared_hinge_loss(weights: Floats, values: Floats, signs: Floats, cost: Floats) -> npt.NDArray[np.float64]:
     slack = np.maximum(0, 1 - signs * values)
-    total: npt.NDArray[np.float64] = _dot(weights, weights) / 2 + (cost * slack * slack).sum(axis=0, dtype=np.float64)
+    total: npt.NDArray[np.float64] = _dot_per_column(weights, weights) / 2 + (cost * slack * slack).sum(
+        axis=0, dtype=np.float64
+    )
     return total
 
 
-def _newton_step(
+def _solve_newton_step(
     rows: scipy.sparse.csr_matrix, across: scipy.sparse.csr_matrix, gradient: Floats, curvature: Floats
 ) -> Floats:
     """Solve (I + X' diag(curvature) X) step = -gradient for all classes side by side."""
     step = np.zeros_like(gradient)
     residual = -gradient
     direction = residual.copy()
-    length = first = _dot(residual, residual)
+    length = first = _dot_per_column(residual, residual)
     for _ in range(_INNER):
         bent = direction + across @ (curvature * (rows @ direction))
         going = length > 0.01 * first
-        along = np.where(going, length / np.maximum(_dot(direction, bent), 1e-30), 0).astype(np.float32)
+        along = np.where(going, length / np.maximum(_dot_per_column(direction, bent), 1e-30), 0).astype(np.float32)
         step += along * direction
         residual -= along * bent
-        after = _dot(residual, residual)
+        after = _dot_per_column(residual, residual)
         if (after <= 0.01 * first).all():
             break
         direction = residual + np.where(going, after / np.maximum(length, 1e-30), 0).astype(np.float32) * direction

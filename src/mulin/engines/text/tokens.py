@@ -56,25 +56,25 @@ def normal(text: str) -> str:
     """
     # Repeat until nothing changes, so that normalising a normal form again is guaranteed to leave it as it is.
     while True:
-        folded = unicodedata.normalize("NFKC", text).casefold().translate(_VISIBLE)
+        folded = unicodedata.normalize("NFKC", text).casefold().translate(_CLEANED_CHARACTERS)
         folded = " ".join(unicodedata.normalize("NFKC", folded).split())
         if folded == text:
             return folded
         text = folded
 
 
-class _Visible(dict[int, str]):
+class _CleanedCharacters(dict[int, str]):
     """A lazily filled `str.translate` table that drops or replaces invisible and invalid characters."""
 
     def __missing__(self, code: int) -> str:
-        self[code] = seen = _visible(chr(code))
+        self[code] = seen = _clean_character(chr(code))
         return seen
 
 
-_VISIBLE = _Visible()
+_CLEANED_CHARACTERS = _CleanedCharacters()
 
 
-def _visible(character: str) -> str:
+def _clean_character(character: str) -> str:
     if character.isalnum():
         return character
     if "\ufe00" <= character <= "\ufe0f" or "\U000e0100" <= character <= "\U000e01ef":
@@ -87,7 +87,7 @@ def _visible(character: str) -> str:
     return _UNKNOWN if kind == "Cs" or ord(character) in _UNASSIGNED else character
 
 
-def _spell(character: str) -> str:
+def _encode_as_ascii_letters(character: str) -> str:
     code = ord(character)
     if code in _SURROGATES or code in _UNASSIGNED:
         code = ord(_UNKNOWN)
@@ -102,15 +102,15 @@ def _spell(character: str) -> str:
     return "".join(letters)
 
 
-class _Spelled(dict[str, str]):
+class _EncodedCharacters(dict[str, str]):
     """A cache of each character's four-letter ASCII encoding."""
 
     def __missing__(self, character: str) -> str:
-        self[character] = spelled = _spell(character)
+        self[character] = spelled = _encode_as_ascii_letters(character)
         return spelled
 
 
-_SPELLED = _Spelled()
+_ENCODED_CHARACTERS = _EncodedCharacters()
 
 
 def index_terms(text: str) -> str:
@@ -136,7 +136,7 @@ def index_terms(text: str) -> str:
     """
     terms: list[str] = []
     for run in normal(text).split():
-        spelled = [_SPELLED[character] for character in run]
+        spelled = [_ENCODED_CHARACTERS[character] for character in run]
         terms.extend(a + b for a, b in pairwise(spelled))
         terms.append(spelled[-1])
     return " ".join(terms)
@@ -176,7 +176,7 @@ class Query:
     @property
     def like_any(self) -> list[list[str]]:
         """Return, for each search word, the LIKE patterns of its spellings."""
-        return [[_pattern(way) for way in ways] for ways in self.spellings]
+        return [[_build_like_pattern(way) for way in ways] for ways in self.spellings]
 
     def __bool__(self) -> bool:
         """Return whether the query has any word; an empty query must not be sent to a database."""
@@ -213,10 +213,10 @@ def query(text: str) -> Query:
     False
 
     """
-    return query_any((word,) for word in normal(text).split())
+    return build_query_from_spellings((word,) for word in normal(text).split())
 
 
-def query_any(words: Iterable[Sequence[str]]) -> Query:
+def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
     """Build a full-text query from words that may each be spelled in several ways.
 
     Parameters
@@ -226,28 +226,28 @@ def query_any(words: Iterable[Sequence[str]]) -> Query:
 
     Examples
     --------
-    >>> query_any([("7幢", "七幢"), ("灯",)]).matches("七幢的灯")
+    >>> build_query_from_spellings([("7幢", "七幢"), ("灯",)]).matches("七幢的灯")
     True
 
     """
     spellings = tuple(dict.fromkeys(tuple(ways) for ways in words))
     fts5, phrases, sets = [], [], []
     for ways in spellings:
-        forms = [_ask_for(way) for way in ways]
-        fts5.append(_either([form[0] for form in forms], " OR "))
-        phrases.append(_either([form[1] for form in forms], " | "))
-        sets.append(_either([form[2] for form in forms], " | "))
+        forms = [_format_query_terms(way) for way in ways]
+        fts5.append(_join_alternatives([form[0] for form in forms], " OR "))
+        phrases.append(_join_alternatives([form[1] for form in forms], " | "))
+        sets.append(_join_alternatives([form[2] for form in forms], " | "))
     return Query(
         words=tuple(ways[0] for ways in spellings),
         fts5=" AND ".join(fts5),
         tsquery=" & ".join(phrases),
         tsquery_any_length=" & ".join(sets),
-        like=tuple(_pattern(ways[0]) for ways in spellings),
+        like=tuple(_build_like_pattern(ways[0]) for ways in spellings),
         spellings=spellings,
     )
 
 
-def _ask_for(spelling: str) -> tuple[str, str, str]:
+def _format_query_terms(spelling: str) -> tuple[str, str, str]:
     """Return one spelling as an FTS5 phrase, as a tsquery phrase, and as a tsquery without positions."""
     terms = index_terms(spelling).split()
     is_prefix = len(spelling.rsplit(maxsplit=1)[-1]) == 1
@@ -258,9 +258,9 @@ def _ask_for(spelling: str) -> tuple[str, str, str]:
     return f'"{" ".join(terms)}"' + "*" * is_prefix, phrase, " & ".join(dict.fromkeys(quoted))
 
 
-def _either(parts: list[str], sign: str) -> str:
+def _join_alternatives(parts: list[str], sign: str) -> str:
     return parts[0] if len(parts) == 1 else f"({sign.join(parts)})"
 
 
-def _pattern(word: str) -> str:
+def _build_like_pattern(word: str) -> str:
     return "%" + _LIKE_SPECIAL.sub(r"\\\1", word) + "%"

@@ -16,18 +16,18 @@ import numpy as np
 import numpy.typing as npt
 import scipy
 
-from mulin.engines.text.communities import communities
-from mulin.engines.text.grams import compact, scaled
-from mulin.engines.text.naming import place_in, shared_pieces
-from mulin.engines.text.neighbours import graph
+from mulin.engines.text.communities import detect_communities
+from mulin.engines.text.grams import normalize_without_spaces, weight_and_normalize_rows
+from mulin.engines.text.naming import find_shared_phrases, guess_place_name
+from mulin.engines.text.neighbours import build_neighbour_graph
 from mulin.engines.text.places import Gazetteer, places
-from mulin.engines.text.sketch import sketches
+from mulin.engines.text.sketch import build_message_vectors
 
 NEIGHBOURS = 15
 LEAST_COSINE = 0.1
 GAMMA = 0.02
 SAME_CENTRE = 0.4
-CAP = 2000
+MAX_TOPIC_SIZE = 2000
 _READ = 20  # messages of a topic that are read for its words
 _OPENING = 60  # characters of each
 
@@ -120,24 +120,24 @@ def topics(
     seen: dict[tuple[str, str], int] = {}
     # Identical messages are clustered as one, and only afterwards mapped back to their senders.
     double = np.array([seen.setdefault((m.title, m.text), len(seen)) for m in messages], np.int64)
-    distinct = sketches([title for title, _ in seen], [text for _, text in seen])
-    group, vectors = _groups(distinct)[double], distinct[double]
+    distinct = build_message_vectors([title for title, _ in seen], [text for _, text in seen])
+    group, vectors = _cluster_messages(distinct)[double], distinct[double]
     now = now or max(m.time for m in messages)
     order = np.argsort(group, kind="stable")
     hot: list[tuple[float, list[int], int]] = []
     for part in np.split(order, np.flatnonzero(np.diff(group[order])) + 1):
         members = part.tolist()
-        heat, people = _heat([messages[at] for at in members], now, half_life)
+        heat, people = _compute_topic_heat([messages[at] for at in members], now, half_life)
         if people >= fewest:
             hot.append((heat, members, people))
     hot.sort(key=lambda found: (-found[0], found[1]))
     return [
-        _topic(messages, vectors, members, heat=heat, people=people, gazetteer=gazetteer)
+        _build_topic(messages, vectors, members, heat=heat, people=people, gazetteer=gazetteer)
         for heat, members, people in hot[:most]
     ]
 
 
-def _heat(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple[float, int]:
+def _compute_topic_heat(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple[float, int]:
     """Return a topic's time-decayed count of people and its plain count; future times count as now."""
     latest: dict[str, datetime] = {}
     for message in said:
@@ -146,12 +146,14 @@ def _heat(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple
     return round(sum(2.0**-age for age in ages), 6), len(latest)
 
 
-def _groups(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
+def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
     """Return the cluster number of each message vector."""
-    return _joined(vectors, communities(graph(vectors, NEIGHBOURS, LEAST_COSINE), GAMMA, CAP))
+    return _merge_similar_clusters(
+        vectors, detect_communities(build_neighbour_graph(vectors, NEIGHBOURS, LEAST_COSINE), GAMMA, MAX_TOPIC_SIZE)
+    )
 
 
-def _joined(vectors: scipy.sparse.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
+def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
     """Merge clusters of three or more messages whose centroids are similar, most similar first, up to the cap."""
     sizes = np.bincount(group)
     large = np.flatnonzero(sizes >= 3)
@@ -163,17 +165,19 @@ def _joined(vectors: scipy.sparse.csr_matrix, group: npt.NDArray[np.int64]) -> n
         (np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large), len(rows))
     )
     sums = (among @ vectors[inside]).tocsr()
-    alike = graph(scaled(sums, np.ones(sums.shape[1], np.float32)), NEIGHBOURS, SAME_CENTRE).tocoo()
+    alike = build_neighbour_graph(
+        weight_and_normalize_rows(sums, np.ones(sums.shape[1], np.float32)), NEIGHBOURS, SAME_CENTRE
+    ).tocoo()
     leader = np.arange(len(sizes))
     for at in np.lexsort((alike.col, alike.row, -alike.data)).tolist():
         a, b = leader[large[alike.row[at]]], leader[large[alike.col[at]]]
-        if a != b and sizes[a] + sizes[b] <= CAP:
+        if a != b and sizes[a] + sizes[b] <= MAX_TOPIC_SIZE:
             leader[leader == max(a, b)] = min(a, b)
             sizes[min(a, b)] += sizes[max(a, b)]
     return leader[group]
 
 
-def _topic(
+def _build_topic(
     messages: Sequence[Message],
     vectors: scipy.sparse.csr_matrix,
     members: list[int],
@@ -188,20 +192,20 @@ def _topic(
     owner = np.repeat(np.arange(len(members)), np.diff(rows.indptr))
     likeness = np.bincount(owner, rows.data * centre[at], len(members))
     nearest = [members[i] for i in np.argsort(-likeness.round(9), kind="stable").tolist()]
-    place, words = _words([messages[i] for i in nearest[:_READ]], columns, centre, gazetteer)
+    place, words = _find_place_and_keywords([messages[i] for i in nearest[:_READ]], columns, centre, gazetteer)
     times = [messages[i].time for i in members]
     return Topic(tuple(members), nearest[0], place, words, people, min(times), max(times), heat)
 
 
-def _words(
+def _find_place_and_keywords(
     said: Sequence[Message],
     columns: npt.NDArray[np.int64],
     centre: npt.NDArray[np.float64],
     gazetteer: Gazetteer | None,
 ) -> tuple[str, tuple[str, ...]]:
     """Return the place and the keywords of the messages nearest to a topic's centroid."""
-    texts = [compact(message.title or message.text)[:_OPENING] for message in said]
-    pieces = shared_pieces(texts, columns, centre, 8)
+    texts = [normalize_without_spaces(message.title or message.text)[:_OPENING] for message in said]
+    pieces = find_shared_phrases(texts, columns, centre, 8)
     place = ""
     if gazetteer:
         named: Counter[str] = Counter()
@@ -211,5 +215,5 @@ def _words(
         best = min(named.items(), key=lambda item: (-item[1], item[0]), default=("", 0))
         place = best[0] if 3 * best[1] >= len(said) else ""
     else:
-        place = next((name for name in map(place_in, pieces) if name), "")
+        place = next((name for name in map(guess_place_name, pieces) if name), "")
     return place, tuple(piece for piece in pieces if piece != place)[:5]

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, Content, flat
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
 
 LONGEST_MOTION = 240
 OPTIONS = (2, 6)
@@ -48,35 +48,35 @@ class Ballot:
     seal: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("社区", self.community)
-        piece.line("票的名称", self.title, 24)
-        piece.line("会议", self.meeting)
-        piece.code("编号", self.number)
-        piece.line("表决的话", self.motion, LONGEST_MOTION)
-        piece.line("怎么填", self.rule, 80)
-        piece.line("盖章处", self.seal, 12, needed=False)
-        piece.phone(self.phone)
-        piece.lines("选项", self.options, 24, needed=True)
+        piece.validate_text("社区", self.community)
+        piece.validate_text("票的名称", self.title, 24)
+        piece.validate_text("会议", self.meeting)
+        piece.validate_code("编号", self.number)
+        piece.validate_text("表决的话", self.motion, LONGEST_MOTION)
+        piece.validate_text("怎么填", self.rule, 80)
+        piece.validate_text("盖章处", self.seal, 12, needed=False)
+        piece.validate_phone(self.phone)
+        piece.validate_text_list("选项", self.options, 24, needed=True)
         if not OPTIONS[0] <= len(self.options) <= OPTIONS[1]:
             raise BadSheet("选项", "要有 2 到 6 个")
         for option in self.options:
-            piece.line("选项", option, 24)
+            piece.validate_text("选项", option, 24)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return f"{flat(self.title)} {self.number}"
+        return f"{flatten_text(self.title)} {self.number}"
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the ballot's data for the typst template."""
         return {
-            "community": flat(self.community),
-            "title": flat(self.title),
-            "meeting": flat(self.meeting),
+            "community": flatten_text(self.community),
+            "title": flatten_text(self.title),
+            "meeting": flatten_text(self.meeting),
             "number": self.number,
-            "motion": flat(self.motion),
-            "options": [flat(option) for option in self.options],
-            "rule": flat(self.rule),
-            "seal": flat(self.seal),
+            "motion": flatten_text(self.motion),
+            "options": [flatten_text(option) for option in self.options],
+            "rule": flatten_text(self.rule),
+            "seal": flatten_text(self.seal),
             "phone": self.phone,
         }

@@ -9,13 +9,13 @@ from typing import Literal
 from mulin.engines.typeset import piece
 from mulin.engines.typeset.large_print import Heading, Paragraph
 from mulin.engines.typeset.list_sheet import Column, check_table
-from mulin.engines.typeset.piece import BadSheet, Content, Narrow, flat, paragraphs
+from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 
-LONGEST = 20_000
-ACROSS = 26  # characters of the largest print in the full width of a table
-LEAST_ROOM = 2
+MAX_TEXT_LENGTH = 20_000
+TABLE_WIDTH_CHARS = 26  # characters of the largest print in the full width of a table
+MIN_COLUMN_CHARS = 2
 HIGHEST_MM = 120
-MOST = 2_000
+MAX_BLOCKS = 2_000
 CODE_WIDTH = 66
 MOST_BARS = 60
 
@@ -31,8 +31,8 @@ class Facts:
         if not self.rows:
             raise BadSheet("名目", "不能空着")
         for name, value in self.rows:
-            piece.line("名目", name, 40)
-            piece.line(name, value, 2_000, needed=False)
+            piece.validate_text("名目", name, 40)
+            piece.validate_text(name, value, 2_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -43,8 +43,8 @@ class Point:
     note: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("条目", self.text, 2_000)
-        piece.line("条目的说明", self.note, 4_000, needed=False)
+        piece.validate_text("条目", self.text, 2_000)
+        piece.validate_text("条目的说明", self.note, 4_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -85,14 +85,14 @@ class Bars:
     note: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("图的说明", self.note, 400, needed=False)
+        piece.validate_text("图的说明", self.note, 400, needed=False)
         if not self.rows and not self.note:
             raise BadSheet("图", "不能空着")
         if len(self.rows) > MOST_BARS:
             raise BadSheet("图", f"最多 {MOST_BARS} 条，现在有 {len(self.rows)} 条")
         for name, percent, says in self.rows:
-            piece.line("图里的名字", name, 200)
-            piece.line("图里的话", says, 60, needed=False)
+            piece.validate_text("图里的名字", name, 200)
+            piece.validate_text("图里的话", says, 60, needed=False)
             if not 0 <= percent <= 100:
                 raise BadSheet("图", "要在 0 到 100 之间")
 
@@ -106,9 +106,9 @@ class Framed:
     tone: Literal["good", "plain", "warm"] = "plain"
 
     def __post_init__(self) -> None:
-        piece.line("框里的话", self.text, 2_000)
-        piece.line("框里的说明", self.note, 2_000, needed=False)
-        piece.one_of("框的样子", self.tone, ("good", "plain", "warm"))
+        piece.validate_text("框里的话", self.text, 2_000)
+        piece.validate_text("框里的说明", self.note, 2_000, needed=False)
+        piece.validate_choice("框的样子", self.tone, ("good", "plain", "warm"))
 
 
 @dataclass(frozen=True)
@@ -118,7 +118,7 @@ class Signing:
     who: Sequence[str]
 
     def __post_init__(self) -> None:
-        piece.lines("签名", self.who, 60, at_most=60, needed=True)
+        piece.validate_text_list("签名", self.who, 60, at_most=60, needed=True)
 
 
 @dataclass(frozen=True)
@@ -131,9 +131,9 @@ class Face:
     photo: bytes = b""
 
     def __post_init__(self) -> None:
-        piece.line("姓名", self.name, 120)
-        piece.line("做什么的", self.role, 60)
-        piece.lines("联系办法", self.lines, 200, at_most=4, needed=False)
+        piece.validate_text("姓名", self.name, 120)
+        piece.validate_text("做什么的", self.role, 60)
+        piece.validate_text_list("联系办法", self.lines, 200, at_most=4, needed=False)
 
 
 @dataclass(frozen=True)
@@ -154,14 +154,14 @@ class Code:
     text: str
 
     def __post_init__(self) -> None:
-        piece.line("照抄的字", self.text, LONGEST)
-        piece.lines("照抄的字", self.text.splitlines(), CODE_WIDTH)
+        piece.validate_text("照抄的字", self.text, MAX_TEXT_LENGTH)
+        piece.validate_text_list("照抄的字", self.text.splitlines(), CODE_WIDTH)
 
 
 Block = Code | Heading | Paragraph | Facts | Points | Table | Bars | Framed | Signing | Faces
 
 
-def check(blocks: Sequence[Block]) -> None:
+def validate_blocks(blocks: Sequence[Block]) -> None:
     """Validate a list of content blocks; only headings and paragraphs have not already validated themselves.
 
     Raises
@@ -170,68 +170,74 @@ def check(blocks: Sequence[Block]) -> None:
         No block, too many, something else, or a field that is empty or too long.
 
     """
-    if not blocks or len(blocks) > MOST:
-        raise BadSheet("内容", f"要有 1 到 {MOST} 段")
+    if not blocks or len(blocks) > MAX_BLOCKS:
+        raise BadSheet("内容", f"要有 1 到 {MAX_BLOCKS} 段")
     for block in blocks:
         if isinstance(block, Heading):
-            piece.line("小标题", block.text)
+            piece.validate_text("小标题", block.text)
         elif isinstance(block, Paragraph):
-            piece.line("正文", block.text, LONGEST, needed=False)
+            piece.validate_text("正文", block.text, MAX_TEXT_LENGTH, needed=False)
         elif not isinstance(block, Block):
             raise BadSheet("内容", "只能由小标题、段落、名目、条目、表、图、框、签名和人组成")
 
 
-def content(blocks: Sequence[Block], across: int = ACROSS) -> list[Content]:
+def serialize_blocks(blocks: Sequence[Block], across: int = TABLE_WIDTH_CHARS) -> list[TemplateData]:
     """Convert content blocks to template data; `across` is a table's full width in characters.
 
     Examples
     --------
-    >>> content([Heading("议题"), Points([Point("停车")])])[1]
+    >>> serialize_blocks([Heading("议题"), Points([Point("停车")])])[1]
     {'kind': 'points', 'points': [{'text': '停车', 'note': []}]}
 
     """
-    return [part for block in blocks for part in _content(block, across)]
+    return [part for block in blocks for part in _serialize_block(block, across)]
 
 
-def _content(block: Block, across: int) -> list[Content]:  # noqa: C901 - one case for each kind of block
-    made: Content
+def _serialize_block(block: Block, across: int) -> list[TemplateData]:  # noqa: C901 - one case for each kind of block
+    made: TemplateData
     match block:
         case Heading(text):
-            made = {"kind": "heading", "text": flat(text)}
+            made = {"kind": "heading", "text": flatten_text(text)}
         case Paragraph(text):
-            return [{"kind": "paragraph", "text": part} for part in paragraphs([text])]
+            return [{"kind": "paragraph", "text": part} for part in split_paragraphs([text])]
         case Facts(rows, large):
-            facts = [[flat(name), paragraphs([value])] for name, value in rows]
+            facts = [[flatten_text(name), split_paragraphs([value])] for name, value in rows]
             made = {"kind": "facts", "rows": facts, "large": large}
         case Points(points):
-            made = {"kind": "points", "points": [{"text": flat(p.text), "note": paragraphs([p.note])} for p in points]}
+            made = {
+                "kind": "points",
+                "points": [{"text": flatten_text(p.text), "note": split_paragraphs([p.note])} for p in points],
+            }
         case Bars(rows, note):
-            bars = [[Narrow(flat(name), ACROSS // 3), percent, flat(says)] for name, percent, says in rows]
-            made = {"kind": "bars", "rows": bars, "note": flat(note)}
+            bars = [
+                [NarrowText(flatten_text(name), TABLE_WIDTH_CHARS // 3), percent, flatten_text(says)]
+                for name, percent, says in rows
+            ]
+            made = {"kind": "bars", "rows": bars, "note": flatten_text(note)}
         case Framed(text, note, tone):
-            made = {"kind": "framed", "text": paragraphs([text]), "note": paragraphs([note]), "tone": tone}
+            made = {"kind": "framed", "text": split_paragraphs([text]), "note": split_paragraphs([note]), "tone": tone}
         case Signing(who):
-            made = {"kind": "signing", "who": [flat(each) for each in who]}
+            made = {"kind": "signing", "who": [flatten_text(each) for each in who]}
         case Faces(people):
-            made = {"kind": "faces", "people": [_face(one) for one in people]}
+            made = {"kind": "faces", "people": [_serialize_contact(one) for one in people]}
         case Code(text):
-            made = {"kind": "code", "text": Narrow(text.strip("\n"), CODE_WIDTH)}
+            made = {"kind": "code", "text": NarrowText(text.strip("\n"), CODE_WIDTH)}
         case Table():
-            made = _table(block, across)
+            made = _serialize_table(block, across)
     return [made]
 
 
-def _face(one: Face) -> Content:
-    lines = [flat(line) for line in one.lines if line]
-    return {"name": flat(one.name), "role": flat(one.role), "lines": lines, "photo": list(one.photo)}
+def _serialize_contact(one: Face) -> TemplateData:
+    lines = [flatten_text(line) for line in one.lines if line]
+    return {"name": flatten_text(one.name), "role": flatten_text(one.role), "lines": lines, "photo": list(one.photo)}
 
 
-def _table(table: Table, across: int) -> Content:
+def _serialize_table(table: Table, across: int) -> TemplateData:
     total = sum(column.share for column in table.columns)
-    rooms = [max(LEAST_ROOM, across * column.share // total) for column in table.columns]
+    rooms = [max(MIN_COLUMN_CHARS, across * column.share // total) for column in table.columns]
 
-    def cells(row: Sequence[str]) -> list[Narrow]:
-        return [Narrow(flat(text), room) for text, room in zip(row, rooms, strict=True)]
+    def cells(row: Sequence[str]) -> list[NarrowText]:
+        return [NarrowText(flatten_text(text), room) for text, room in zip(row, rooms, strict=True)]
 
     heads = cells([column.title for column in table.columns])
     return {

@@ -8,13 +8,20 @@ from datetime import date
 from typing import ClassVar, Literal
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import english_day, full_day
-from mulin.engines.typeset.piece import BadSheet, Content, Narrow, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
-WAYS = {"figures": 2, "bars": 2, "events": 2, "tried": 2, "quotes": 2, "matters": 4}  # cells of a row
-ROOMS = {"figures": 6, "bars": 18, "events": 14, "tried": 40, "quotes": 40, "matters": 12}  # of its first cell
-MOST = 400
+CELLS_PER_ROW = {"figures": 2, "bars": 2, "events": 2, "tried": 2, "quotes": 2, "matters": 4}  # cells of a row
+FIRST_CELL_WIDTHS = {
+    "figures": 6,
+    "bars": 18,
+    "events": 14,
+    "tried": 40,
+    "quotes": 40,
+    "matters": 12,
+}  # of its first cell
+MAX_ROWS = 400
 LONGEST = 20_000
 
 
@@ -43,27 +50,29 @@ class Section:
     note: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("小标题", self.title)
-        piece.line("说明", self.note, 400, needed=False)
-        piece.one_of("样子", self.way, tuple(WAYS))
-        if not 1 <= len(self.rows) <= MOST:
-            raise BadSheet("行", f"要有 1 到 {MOST} 行")
+        piece.validate_text("小标题", self.title)
+        piece.validate_text("说明", self.note, 400, needed=False)
+        piece.validate_choice("样子", self.way, tuple(CELLS_PER_ROW))
+        if not 1 <= len(self.rows) <= MAX_ROWS:
+            raise BadSheet("行", f"要有 1 到 {MAX_ROWS} 行")
         for row in self.rows:
-            piece.lines("行", row, LONGEST)
-            if len(row) != WAYS[self.way]:
-                raise BadSheet("行", f"要有 {WAYS[self.way]} 格，现在有 {len(row)} 格")
+            piece.validate_text_list("行", row, LONGEST)
+            if len(row) != CELLS_PER_ROW[self.way]:
+                raise BadSheet("行", f"要有 {CELLS_PER_ROW[self.way]} 格，现在有 {len(row)} 格")
             if self.way == "bars" and not (row[1].isascii() and row[1].isdecimal() and len(row[1]) < 10):
                 raise BadSheet("行", "要是一个整数")
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the section's template data; each bar's length is a percentage of the longest."""
         most = max((int(row[1]) for row in self.rows), default=0) if self.way == "bars" else 0
-        room = ROOMS[self.way]
+        room = FIRST_CELL_WIDTHS[self.way]
         return {
-            "title": flat(self.title),
+            "title": flatten_text(self.title),
             "way": self.way,
-            "note": flat(self.note),
-            "rows": [[Narrow(flat(row[0]), room), *(flat(text) for text in row[1:])] for row in self.rows],
+            "note": flatten_text(self.note),
+            "rows": [
+                [NarrowText(flatten_text(row[0]), room), *(flatten_text(text) for text in row[1:])] for row in self.rows
+            ],
             "shares": [int(row[1]) * 100 // most if most else 0 for row in self.rows] if self.way == "bars" else [],
         }
 
@@ -118,43 +127,43 @@ class Brief:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.line("类别", self.kind, 40)
-        piece.code("编号", self.number)
-        piece.line("标题", self.title)
-        piece.line("情况", self.standing, 200)
-        piece.line("请谁办", self.asked)
-        piece.line("办什么", self.ask, LONGEST)
-        piece.line("答复的标题", self.answered, needed=False)
-        piece.line("答复", self.answer, LONGEST, needed=False)
-        piece.line("扫码", self.scan, 60)
-        piece.line("核对", self.proof, 400, needed=False)
-        piece.line("社区", self.community)
-        piece.phone(self.phone)
-        piece.link(self.link)
+        piece.validate_text("类别", self.kind, 40)
+        piece.validate_code("编号", self.number)
+        piece.validate_text("标题", self.title)
+        piece.validate_text("情况", self.standing, 200)
+        piece.validate_text("请谁办", self.asked)
+        piece.validate_text("办什么", self.ask, LONGEST)
+        piece.validate_text("答复的标题", self.answered, needed=False)
+        piece.validate_text("答复", self.answer, LONGEST, needed=False)
+        piece.validate_text("扫码", self.scan, 60)
+        piece.validate_text("核对", self.proof, 400, needed=False)
+        piece.validate_text("社区", self.community)
+        piece.validate_phone(self.phone)
+        piece.validate_link(self.link)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the brief's data for the typst template."""
         return {
-            "kind": flat(self.kind),
+            "kind": flatten_text(self.kind),
             "number": self.number,
-            "title": flat(self.title),
-            "standing": flat(self.standing),
-            "asked": flat(self.asked),
-            "ask": paragraphs([self.ask]),
-            "answered": flat(self.answered),
-            "answer": paragraphs([self.answer]),
+            "title": flatten_text(self.title),
+            "standing": flatten_text(self.standing),
+            "asked": flatten_text(self.asked),
+            "ask": split_paragraphs([self.ask]),
+            "answered": flatten_text(self.answered),
+            "answer": split_paragraphs([self.answer]),
             "sections": [section.content() for section in self.sections],
-            "scan": flat(self.scan),
-            "proof": flat(self.proof),
-            "community": flat(self.community),
+            "scan": flatten_text(self.scan),
+            "proof": flatten_text(self.proof),
+            "community": flatten_text(self.community),
             "phone": self.phone,
-            "day": english_day(self.day) if self.english else full_day(self.day),
+            "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "link": self.link,
-            "qr": qr(self.link),
+            "qr": draw_qr_code(self.link),
             "english": self.english,
         }

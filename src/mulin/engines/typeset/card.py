@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import Content, flat
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.piece import TemplateData, flatten_text
+from mulin.engines.typeset.qr import draw_qr_code
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,28 +50,28 @@ class Card:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.line("姓名", self.name, 60)
-        piece.line("社区", self.community, 90)
-        piece.line("卡片令牌", self.token, 200)
-        piece.code("卡号", self.number)
-        piece.phone(self.phone)
-        piece.line("有效期", self.valid_to, 20, needed=False)
-        piece.line("卡名", self.title, 20, needed=False)
+        piece.validate_text("姓名", self.name, 60)
+        piece.validate_text("社区", self.community, 90)
+        piece.validate_text("卡片令牌", self.token, 200)
+        piece.validate_code("卡号", self.number)
+        piece.validate_phone(self.phone)
+        piece.validate_text("有效期", self.valid_to, 20, needed=False)
+        piece.validate_text("卡名", self.title, 20, needed=False)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title) or ("Neighbour card" if self.english else "邻里卡")
+        return flatten_text(self.title) or ("Neighbour card" if self.english else "邻里卡")
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the card's data for the typst template."""
         return {
             "title": self.heading,
-            "name": flat(self.name),
-            "community": flat(self.community),
-            "qr": qr(self.token),
+            "name": flatten_text(self.name),
+            "community": flatten_text(self.community),
+            "qr": draw_qr_code(self.token),
             "number": self.number,
             "phone": self.phone,
-            "valid_to": flat(self.valid_to),
+            "valid_to": flatten_text(self.valid_to),
             "english": self.english,
         }

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, Content
-from mulin.engines.typeset.qr import Drawing
+from mulin.engines.typeset.piece import BadSheet, TemplateData
+from mulin.engines.typeset.qr import SvgImage
 
 MOST_MM = 5000
 
@@ -36,7 +36,7 @@ class Drawn:
     title: str
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title, 120)
+        piece.validate_text("标题", self.title, 120)
         if not (0 < self.wide_mm <= MOST_MM and 0 < self.high_mm <= MOST_MM):
             raise BadSheet("尺寸", f"每边要在 {MOST_MM} 毫米以内")
         if "<text" in self.svg:
@@ -47,6 +47,6 @@ class Drawn:
         """Return the document's title."""
         return self.title
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the drawing's data for the typst template."""
-        return {"drawing": Drawing(self.svg, 1), "wide": self.wide_mm, "high": self.high_mm, "title": self.title}
+        return {"drawing": SvgImage(self.svg, 1), "wide": self.wide_mm, "high": self.high_mm, "title": self.title}

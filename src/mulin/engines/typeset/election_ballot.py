@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, Content, flat
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
 
 MOST_LINES = 100
 
@@ -21,10 +21,10 @@ class Contest:
     blanks: int
 
     def __post_init__(self) -> None:
-        piece.line("职务", self.title, 60)
+        piece.validate_text("职务", self.title, 60)
         for name, note in self.names:
-            piece.line("姓名", name)
-            piece.line("区别", note, 60, needed=False)
+            piece.validate_text("姓名", name)
+            piece.validate_text("区别", note, 60, needed=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,23 +60,25 @@ class ElectionBallot:
 
     def __post_init__(self) -> None:
         for words in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
-            piece.line("选票上的字", words, 160)
-        piece.line("怎么填", self.rule, 400)
-        piece.code("编号", self.number)
+            piece.validate_text("选票上的字", words, 160)
+        piece.validate_text("怎么填", self.rule, 400)
+        piece.validate_code("编号", self.number)
         if not 0 < sum(len(one.names) + one.blanks for one in self.contests) <= MOST_LINES:
             raise BadSheet("候选人", f"要有 1 到 {MOST_LINES} 行")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return f"{flat(self.election)} {flat(self.title)}"
+        return f"{flatten_text(self.election)} {flatten_text(self.title)}"
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the election ballot's data for the typst template."""
         contests, before = [], 0
         for one in self.contests:
-            names = [[before + n, flat(name), flat(note)] for n, (name, note) in enumerate(one.names, 1)]
-            contests.append({"title": flat(one.title), "names": names, "blanks": one.blanks})
+            names = [
+                [before + n, flatten_text(name), flatten_text(note)] for n, (name, note) in enumerate(one.names, 1)
+            ]
+            contests.append({"title": flatten_text(one.title), "names": names, "blanks": one.blanks})
             before += len(names)
         words = ("election", "title", "vote", "rule", "write_in", "seal", "stub", "tear", "number")
-        return {"contests": contests, **{name: flat(getattr(self, name)) for name in words}}
+        return {"contests": contests, **{name: flatten_text(getattr(self, name)) for name in words}}

@@ -26,7 +26,7 @@ SANS: Final = (
     "WenQuanYi Micro Hei",
 )
 MONO: Final = ("Noto Sans Mono CJK SC", "Source Han Mono SC", "DejaVu Sans Mono")
-BEYOND: Final = (  # rare Han characters and other scripts, in the order they are asked
+FALLBACK_FAMILIES: Final = (  # rare Han characters and other scripts, in the order they are asked
     "HanaMinA",
     "HanaMinB",
     "BabelStone Han",
@@ -79,7 +79,7 @@ class FontBook:
         if not (serif or sans):
             raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装 Debian 软件包 fonts-noto-cjk，再试一次。")
         plain = [name for name in (serif, sans) if name]
-        others = [name for name in BEYOND if name in self._faces]
+        others = [name for name in FALLBACK_FAMILIES if name in self._faces]
         mono = [name for name in (self._find_installed_family(MONO),) if name]
         self.chains: dict[str, list[str]] = {
             "serif": plain + others,
@@ -136,11 +136,13 @@ class FontBook:
             if family not in self._known:
                 faces = self._faces[family]
                 used = {min(faces, key=lambda face: abs(face[0] - weight)) for weight in (400, 700)}
-                self._known[family] = np.logical_and.reduce([_face_glyphs(path, index) for _, path, index in used])
+                self._known[family] = np.logical_and.reduce(
+                    [_read_font_coverage(path, index) for _, path, index in used]
+                )
             return self._known[family]
 
 
-def _face_glyphs(path: str, index: int) -> npt.NDArray[np.bool_]:
+def _read_font_coverage(path: str, index: int) -> npt.NDArray[np.bool_]:
     glyphs = np.zeros(CODE_POINTS, dtype=bool)
     with TTFont(path, fontNumber=index, lazy=True) as font:
         glyphs[list(font.getBestCmap() or ())] = True

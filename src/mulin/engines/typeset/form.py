@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, Content, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
 
 @dataclass(frozen=True)
@@ -82,70 +82,75 @@ class Form:
     to: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title)
-        piece.line("社区", self.community)
-        piece.phone(self.phone)
-        piece.line("交到哪里", self.hand_in, 200)
-        piece.line("送到", self.to, needed=False)
-        piece.link(self.link)
-        piece.code("编号", self.code)
-        piece.lines("说明", self.intro, 2_000, at_most=20)
+        piece.validate_text("标题", self.title)
+        piece.validate_text("社区", self.community)
+        piece.validate_phone(self.phone)
+        piece.validate_text("交到哪里", self.hand_in, 200)
+        piece.validate_text("送到", self.to, needed=False)
+        piece.validate_link(self.link)
+        piece.validate_code("编号", self.code)
+        piece.validate_text_list("说明", self.intro, 2_000, at_most=20)
         if not self.fields or len(self.fields) > 200:
             raise BadSheet("栏目", "要有 1 到 200 栏")
         for item in self.fields:
-            check(item)
+            validate_form_field(item)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the form's data for the typst template."""
         return {
-            "title": flat(self.title),
-            "community": flat(self.community),
+            "title": flatten_text(self.title),
+            "community": flatten_text(self.community),
             "phone": self.phone,
-            "hand_in": flat(self.hand_in),
+            "hand_in": flatten_text(self.hand_in),
             "link": self.link,
-            "qr": qr(self.link),
+            "qr": draw_qr_code(self.link),
             "code": self.code,
-            "intro": paragraphs(self.intro),
+            "intro": split_paragraphs(self.intro),
             "numbered": self.numbered,
-            "to": flat(self.to),
+            "to": flatten_text(self.to),
             "english": self.english,
-            "fields": [content(item) for item in self.fields],
+            "fields": [serialize_form_field(item) for item in self.fields],
         }
 
 
-def check(item: Field) -> None:
+def validate_form_field(item: Field) -> None:
     """Raise BadSheet if a paper form's field cannot be printed."""
     match item:
         case Blank(label, lines, hint):
-            piece.line("栏名", label)
-            piece.line("提示", hint, needed=False)
+            piece.validate_text("栏名", label)
+            piece.validate_text("提示", hint, needed=False)
             if not 1 <= lines <= 40:
                 raise BadSheet("行数", "要在 1 到 40 行之间")
         case Choice(label, options):
-            piece.line("栏名", label)
-            piece.lines("选项", options, at_most=60, needed=True)
+            piece.validate_text("栏名", label)
+            piece.validate_text_list("选项", options, at_most=60, needed=True)
             for option in options:
-                piece.line("选项", option)
+                piece.validate_text("选项", option)
         case Space(label, mm, hint):
-            piece.line("栏名", label)
-            piece.line("提示", hint, needed=False)
+            piece.validate_text("栏名", label)
+            piece.validate_text("提示", hint, needed=False)
             if not 10 <= mm <= 200:
                 raise BadSheet("高度", "要在 10 到 200 毫米之间")
         case _:
             raise BadSheet("栏目", "只能是填写、选择或空框")
 
 
-def content(item: Field) -> Content:
+def serialize_form_field(item: Field) -> TemplateData:
     """Convert one paper form field to template data."""
     match item:
         case Blank(label, lines, hint):
-            return {"kind": "blank", "label": flat(label), "lines": lines, "hint": flat(hint)}
+            return {"kind": "blank", "label": flatten_text(label), "lines": lines, "hint": flatten_text(hint)}
         case Choice(label, options, many):
-            return {"kind": "choice", "label": flat(label), "options": [flat(o) for o in options], "many": many}
+            return {
+                "kind": "choice",
+                "label": flatten_text(label),
+                "options": [flatten_text(o) for o in options],
+                "many": many,
+            }
         case Space(label, mm, hint):
-            return {"kind": "space", "label": flat(label), "mm": mm, "hint": flat(hint)}
+            return {"kind": "space", "label": flatten_text(label), "mm": mm, "hint": flatten_text(hint)}

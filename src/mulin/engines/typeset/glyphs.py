@@ -13,23 +13,23 @@ from typing import Final
 
 from mulin.engines.typeset.fonts import FontBook
 
-KEPT_UNSEEN: Final = frozenset(
+ALLOWED_INVISIBLE: Final = frozenset(
     "\u200b\u200c\u200d\u2060" + "".join(map(chr, [*range(0xFE00, 0xFE10), *range(0xE0100, 0xE01F0)]))
 )
 BREAKS: Final = re.compile("\r\n|[\n\r\v\f\x85\u2028\u2029]")
-PLACE_TO_BREAK: Final = "\u200b"
+ZERO_WIDTH_SPACE: Final = "\u200b"
 SLIM: Final = re.compile("[a-ln-vx-z.,]")  # two thirds of a full character at most, also in bold
 CAN_BREAK_ANYWHERE: Final = re.compile(
     r"[\s\u200b\u2e80-\u9fff\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\U00020000-\U0003ffff]+|-(?=[A-Za-z])"
 )
 
 
-def name_of(char: str) -> str:
+def describe_character(char: str) -> str:
     """Return a character's Unicode code point and name, for a clerk to look up.
 
     Examples
     --------
-    >>> name_of("😀"), name_of(chr(0x20000)), name_of(chr(0))
+    >>> describe_character("😀"), describe_character(chr(0x20000)), describe_character(chr(0))
     ('U+1F600 GRINNING FACE', 'U+20000', 'U+0000')
 
     """
@@ -37,7 +37,7 @@ def name_of(char: str) -> str:
     return f"U+{ord(char):04X}" + (f" {name}" if name and not name.startswith("CJK ") else "")
 
 
-class Ink:
+class TextSanitizer:
     """The sanitiser of one document's text for print, which remembers the characters that no font can draw.
 
     Parameters
@@ -49,7 +49,7 @@ class Ink:
 
     Examples
     --------
-    >>> ink = Ink(FontBook.of_machine(), room=24)
+    >>> ink = TextSanitizer(FontBook.of_machine(), room=24)
     >>> ink.ready("王" + chr(0xE000) + chr(0x202E) + "#import")
     '王〔U+E000〕#import'
     >>> ink.missing
@@ -64,19 +64,23 @@ class Ink:
     @property
     def missing(self) -> tuple[str, ...]:
         """Return the names of the replaced characters, each once, in order of appearance."""
-        return tuple(map(name_of, self._missing))
+        return tuple(map(describe_character, self._missing))
 
     def make_printable(self, text: str, room: int | None = None) -> str:
         """Return a string with undrawable characters replaced and break points added to long runs."""
         text = BREAKS.sub("\n", text).replace("\t", "    ")
         # Drop invisible controls such as direction overrides, which could reverse a telephone number.
-        text = "".join(char for char in text if char in KEPT_UNSEEN or unicodedata.category(char) != "Cf")
-        return _soften(self._replace_undrawable(text), room or self._room)
+        text = "".join(char for char in text if char in ALLOWED_INVISIBLE or unicodedata.category(char) != "Cf")
+        return _insert_break_points(self._replace_undrawable(text), room or self._room)
 
     def _replace_undrawable(self, text: str) -> str:
         parts = []
         for char, has in zip(text, self._book.covers(text), strict=True):
-            if char == "\n" or char in KEPT_UNSEEN or (has and unicodedata.category(char) not in {"Cc", "Co", "Cs"}):
+            if (
+                char == "\n"
+                or char in ALLOWED_INVISIBLE
+                or (has and unicodedata.category(char) not in {"Cc", "Co", "Cs"})
+            ):
                 parts.append(char)
             else:
                 self._missing[char] = None
@@ -84,18 +88,18 @@ class Ink:
         return "".join(parts)
 
 
-def _width(run: str) -> float:
+def _estimate_text_width(run: str) -> float:
     """Return an upper bound of a string's width, in full-width characters."""
     return len(run) - len(SLIM.findall(run)) / 3
 
 
-def _soften(text: str, room: int) -> str:
+def _insert_break_points(text: str, room: int) -> str:
     """Insert zero-width spaces into unbroken runs wider than `room`, so that a line can end anywhere in them."""
     position, parts = 0, []
     for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:
         end = gap.start() if gap else len(text)
         run = text[position:end]
-        parts.append(PLACE_TO_BREAK.join(run) if _width(run) > room else run)
+        parts.append(ZERO_WIDTH_SPACE.join(run) if _estimate_text_width(run) > room else run)
         if gap:
             parts.append(gap.group())
             position = gap.end()

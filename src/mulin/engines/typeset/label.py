@@ -9,16 +9,16 @@ from typing import ClassVar
 import zxingcpp
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, Content, flat
-from mulin.engines.typeset.qr import Drawing
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.qr import SvgImage
 
 
-def bars(code: str) -> Drawing:
+def draw_barcode(code: str) -> SvgImage:
     """Draw a Code 128 barcode as transparent SVG, without quiet zones and with one unit per module.
 
     Examples
     --------
-    >>> bars("1010000011").modules
+    >>> draw_barcode("1010000011").modules
     90
 
     """
@@ -31,7 +31,7 @@ def bars(code: str) -> Drawing:
             path.append(f"M{x} 0h{width}v1h-{width}z")
         x += width
     head = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {wide} 1" preserveAspectRatio="none">'
-    return Drawing(f'{head}<path d="{"".join(path)}"/></svg>', wide)
+    return SvgImage(f'{head}<path d="{"".join(path)}"/></svg>', wide)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,24 +58,24 @@ class Label:
     spine: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("名称", self.title)
-        piece.line("是谁的", self.owner)
-        piece.line("索书号", self.spine, 40, needed=False)
+        piece.validate_text("名称", self.title)
+        piece.validate_text("是谁的", self.owner)
+        piece.validate_text("索书号", self.spine, 40, needed=False)
         if not (0 < len(self.code) <= 40 and self.code.isascii() and self.code.isprintable()):
             raise BadSheet("条码", "要有 1 到 40 位，只能是字母和数字")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.owner)
+        return flatten_text(self.owner)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the label's data for the typst template."""
-        title = flat(self.title)
+        title = flatten_text(self.title)
         return {
             "title": title if len(title) <= 24 else f"{title[:23]}…",
-            "owner": flat(self.owner),
+            "owner": flatten_text(self.owner),
             "code": self.code,
-            "bars": bars(self.code),
-            "spine": [part for part in flat(self.spine).split("/") if part],
+            "bars": draw_barcode(self.code),
+            "spine": [part for part in flatten_text(self.spine).split("/") if part],
         }

@@ -8,9 +8,9 @@ from datetime import date
 from typing import ClassVar, Literal
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import english_day, full_day
-from mulin.engines.typeset.piece import BadSheet, Content, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
 LEAST_POINTS = 20
 MOST_POINTS = 40
@@ -102,78 +102,85 @@ class LargePrint:
     to: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title)
-        piece.line("社区", self.community)
-        piece.phone(self.phone)
-        piece.code("编号", self.number, needed=False)
-        piece.code("编号", self.code, needed=False)
-        piece.line("送到", self.to, needed=False)
+        piece.validate_text("标题", self.title)
+        piece.validate_text("社区", self.community)
+        piece.validate_phone(self.phone)
+        piece.validate_code("编号", self.number, needed=False)
+        piece.validate_code("编号", self.code, needed=False)
+        piece.validate_text("送到", self.to, needed=False)
         if self.link:
-            piece.link(self.link)
+            piece.validate_link(self.link)
         if not LEAST_POINTS <= self.points <= MOST_POINTS:
             raise BadSheet("字号", f"要在 {LEAST_POINTS} 到 {MOST_POINTS} 磅之间")
         if not self.blocks:
             raise BadSheet("正文", "不能空着")
         for block in self.blocks:
-            _check(block)
+            _validate_block(block)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the large-print document's data for the typst template."""
         return {
-            "title": flat(self.title),
+            "title": flatten_text(self.title),
             "number": self.number,
-            "qr": qr(self.link) if self.link else None,
+            "qr": draw_qr_code(self.link) if self.link else None,
             "code": self.code,
-            "community": flat(self.community),
+            "community": flatten_text(self.community),
             "phone": self.phone,
-            "printed": english_day(self.printed) if self.english else full_day(self.printed),
+            "printed": format_english_date(self.printed) if self.english else format_chinese_date(self.printed),
             "english": self.english,
             "points": self.points,
-            "to": flat(self.to),
-            "blocks": [item for block in self.blocks for item in _content(block)],
+            "to": flatten_text(self.to),
+            "blocks": [item for block in self.blocks for item in _serialize_block(block)],
         }
 
 
-def _check(block: Block) -> None:
+def _validate_block(block: Block) -> None:
     match block:
         case Heading(text):
-            piece.line("小标题", text)
+            piece.validate_text("小标题", text)
         case Paragraph(text):
-            piece.line("正文", text, 20_000, needed=False)
+            piece.validate_text("正文", text, 20_000, needed=False)
         case Question(text, hint, options, lines):
-            piece.line("问题", text)
-            piece.line("提示", hint, needed=False)
+            piece.validate_text("问题", text)
+            piece.validate_text("提示", hint, needed=False)
             for option in options:
-                piece.line("选项", option)
+                piece.validate_text("选项", option)
             if not 0 <= lines <= 10:
                 raise BadSheet("行数", "最多 10 行")
         case Steps(steps):
             for step in steps:
-                piece.line("步骤", step.text, 400)
-                piece.line("步骤时间", step.when, 60, needed=False)
-                piece.one_of("步骤状态", step.state, ("done", "now", "next", "line"))
+                piece.validate_text("步骤", step.text, 400)
+                piece.validate_text("步骤时间", step.when, 60, needed=False)
+                piece.validate_choice("步骤状态", step.state, ("done", "now", "next", "line"))
         case _:
             raise BadSheet("正文", "只能由小标题、段落、问题和步骤组成")
 
 
-def _content(block: Block) -> list[Content]:
+def _serialize_block(block: Block) -> list[TemplateData]:
     match block:
         case Heading(text):
-            return [{"kind": "heading", "text": flat(text)}]
+            return [{"kind": "heading", "text": flatten_text(text)}]
         case Paragraph(text):
-            return [{"kind": "paragraph", "text": part} for part in paragraphs([text])]
+            return [{"kind": "paragraph", "text": part} for part in split_paragraphs([text])]
         case Question(text, hint, options, lines):
-            asked = {"text": flat(text), "hint": flat(hint), "options": [flat(one) for one in options], "lines": lines}
+            asked = {
+                "text": flatten_text(text),
+                "hint": flatten_text(hint),
+                "options": [flatten_text(one) for one in options],
+                "lines": lines,
+            }
             return [{"kind": "question", **asked}]
         case Steps(steps):
             return [
                 {
                     "kind": "steps",
-                    "steps": [{"text": flat(s.text), "when": flat(s.when), "state": s.state} for s in steps],
+                    "steps": [
+                        {"text": flatten_text(s.text), "when": flatten_text(s.when), "state": s.state} for s in steps
+                    ],
                 }
             ]

@@ -8,8 +8,8 @@ from datetime import date
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import english_day, full_day
-from mulin.engines.typeset.piece import BadSheet, Content, flat, paragraphs
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,37 +62,37 @@ class Letter:
     large: bool = False
 
     def __post_init__(self) -> None:
-        piece.line("寄信人", self.sender)
-        piece.phone(self.phone)
-        piece.lines("收信人", self.recipient, at_most=6, needed=True)
-        piece.line("称呼", self.greeting)
-        piece.lines("正文", self.paragraphs, 20_000, needed=True)
-        piece.lines("落款", self.signature, at_most=4, needed=True)
-        piece.line("标题", self.subject, needed=False)
-        piece.line("代码名称", self.code_label, 20, needed=False)
-        piece.code("代码", self.code, needed=False)
+        piece.validate_text("寄信人", self.sender)
+        piece.validate_phone(self.phone)
+        piece.validate_text_list("收信人", self.recipient, at_most=6, needed=True)
+        piece.validate_text("称呼", self.greeting)
+        piece.validate_text_list("正文", self.paragraphs, 20_000, needed=True)
+        piece.validate_text_list("落款", self.signature, at_most=4, needed=True)
+        piece.validate_text("标题", self.subject, needed=False)
+        piece.validate_text("代码名称", self.code_label, 20, needed=False)
+        piece.validate_code("代码", self.code, needed=False)
         if bool(self.code) != bool(self.code_label):
             raise BadSheet("代码", "代码和代码名称要么都有，要么都没有")
 
     @property
     def heading(self) -> str:
         """Return the document's title, which never names the recipient."""
-        return flat(self.subject) or (
-            f"A letter from {flat(self.sender)}" if self.english else f"{flat(self.sender)}来信"
+        return flatten_text(self.subject) or (
+            f"A letter from {flatten_text(self.sender)}" if self.english else f"{flatten_text(self.sender)}来信"
         )
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the letter's data for the typst template."""
         return {
-            "sender": flat(self.sender),
+            "sender": flatten_text(self.sender),
             "phone": self.phone,
-            "recipient": paragraphs(self.recipient),
-            "day": english_day(self.day) if self.english else full_day(self.day),
-            "greeting": flat(self.greeting),
-            "paragraphs": paragraphs(self.paragraphs),
-            "signature": paragraphs(self.signature),
-            "subject": flat(self.subject),
-            "code_label": flat(self.code_label),
+            "recipient": split_paragraphs(self.recipient),
+            "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
+            "greeting": flatten_text(self.greeting),
+            "paragraphs": split_paragraphs(self.paragraphs),
+            "signature": split_paragraphs(self.signature),
+            "subject": flatten_text(self.subject),
+            "code_label": flatten_text(self.code_label),
             "code": self.code,
             "english": self.english,
             "large": self.large,

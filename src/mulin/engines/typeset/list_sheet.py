@@ -8,9 +8,9 @@ from datetime import date
 from typing import ClassVar, Literal
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import english_day, full_day
-from mulin.engines.typeset.piece import BadSheet, Content, Narrow, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
 PRINTABLE_MM = {False: 174, True: 261}  # upright, lying
 NUMBER_MM = 12
@@ -39,12 +39,12 @@ def check_table(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> Non
     if not 1 <= len(columns) <= 12:
         raise BadSheet("列", "要有 1 到 12 列")
     for column in columns:
-        piece.line("列名", column.title, 40)
-        piece.one_of("列的对齐", column.align, ("left", "center", "right"))
+        piece.validate_text("列名", column.title, 40)
+        piece.validate_choice("列的对齐", column.align, ("left", "center", "right"))
         if not 1 <= column.share <= 100:
             raise BadSheet("列宽", "要是 1 到 100 的份数")
     for row in rows:
-        piece.lines("行", row, 2_000)
+        piece.validate_text_list("行", row, 2_000)
         if len(row) != len(columns):
             raise BadSheet("行", f"要有 {len(columns)} 格，现在有 {len(row)} 格")
 
@@ -100,46 +100,46 @@ class ListSheet:
     number_head: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title)
-        piece.line("社区", self.community)
-        piece.phone(self.phone)
-        piece.lines("说明", self.intro, 1_000, at_most=20)
+        piece.validate_text("标题", self.title)
+        piece.validate_text("社区", self.community)
+        piece.validate_phone(self.phone)
+        piece.validate_text_list("说明", self.intro, 1_000, at_most=20)
         check_table(self.columns, [*self.rows, *([self.total] if self.total else [])])
         if len(self.rows) > 20_000 or not 0 <= self.blank_rows <= 1_000:
             raise BadSheet("行", "太多了，请分成几份")
         if not self.rows and not self.blank_rows:
             raise BadSheet("行", "不能一行也没有")
         if self.link:
-            piece.link(self.link)
-        piece.line("扫码", self.scan, 60, needed=False)
-        piece.line("序号", self.number_head, 4, needed=False)
+            piece.validate_link(self.link)
+        piece.validate_text("扫码", self.scan, 60, needed=False)
+        piece.validate_text("序号", self.number_head, 4, needed=False)
         if not 6 <= self.row_mm <= 60:
             raise BadSheet("行高", "要在 6 到 60 毫米之间")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
     def widths_mm(self) -> list[float]:
         """Return each column's width in millimetres; together they fill the page beside the row numbers."""
         total = sum(column.share for column in self.columns)
         return [(PRINTABLE_MM[self.lying] - NUMBER_MM) * column.share / total for column in self.columns]
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the list's data for the typst template."""
         widths = self.widths_mm()
         rooms = [max(1, int((mm - CELL_INSET_MM) / EM_MM)) for mm in widths]
 
-        def cells(row: Sequence[str]) -> list[Narrow]:
-            return [Narrow(flat(text), room) for text, room in zip(row, rooms, strict=True)]
+        def cells(row: Sequence[str]) -> list[NarrowText]:
+            return [NarrowText(flatten_text(text), room) for text, room in zip(row, rooms, strict=True)]
 
         return {
-            "title": flat(self.title),
-            "community": flat(self.community),
+            "title": flatten_text(self.title),
+            "community": flatten_text(self.community),
             "phone": self.phone,
-            "day": english_day(self.day) if self.english else full_day(self.day),
-            "intro": paragraphs(self.intro),
+            "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
+            "intro": split_paragraphs(self.intro),
             "number_mm": NUMBER_MM,
             "columns": [
                 {"title": title, "mm": mm, "align": column.align}
@@ -150,8 +150,8 @@ class ListSheet:
             "total": cells(self.total) if self.total else [],
             "row_mm": self.row_mm,
             "lying": self.lying,
-            "qr": qr(self.link) if self.link else None,
-            "scan": flat(self.scan),
+            "qr": draw_qr_code(self.link) if self.link else None,
+            "scan": flatten_text(self.scan),
             "english": self.english,
-            "number_head": flat(self.number_head) or ("No." if self.english else "序号"),
+            "number_head": flatten_text(self.number_head) or ("No." if self.english else "序号"),
         }

@@ -8,9 +8,9 @@ from datetime import date
 from typing import ClassVar, Literal
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import full_day
-from mulin.engines.typeset.piece import BadSheet, Content, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import format_chinese_date
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,37 +58,37 @@ class Notice:
     paper: Literal["A4", "A3"] = "A4"
 
     def __post_init__(self) -> None:
-        piece.line("社区", self.community)
-        piece.line("标题", self.title)
-        piece.lines("正文", self.paragraphs, 20_000, needed=True)
-        piece.line("落款", self.signed, needed=False)
-        piece.line("类别", self.kind, 24)
-        piece.phone(self.phone)
-        piece.link(self.link)
-        piece.code("校验码", self.day_code, needed=False)
-        piece.code("编号", self.number, needed=False)
-        piece.one_of("纸张", self.paper, ("A4", "A3"))
-        if not paragraphs(self.paragraphs):
+        piece.validate_text("社区", self.community)
+        piece.validate_text("标题", self.title)
+        piece.validate_text_list("正文", self.paragraphs, 20_000, needed=True)
+        piece.validate_text("落款", self.signed, needed=False)
+        piece.validate_text("类别", self.kind, 24)
+        piece.validate_phone(self.phone)
+        piece.validate_link(self.link)
+        piece.validate_code("校验码", self.day_code, needed=False)
+        piece.validate_code("编号", self.number, needed=False)
+        piece.validate_choice("纸张", self.paper, ("A4", "A3"))
+        if not split_paragraphs(self.paragraphs):
             raise BadSheet("正文", "不能空着")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the notice's data for the typst template."""
         return {
-            "community": flat(self.community),
-            "title": paragraphs([self.title]),
-            "paragraphs": paragraphs(self.paragraphs),
-            "signed": flat(self.signed) or flat(self.community),
-            "day": full_day(self.day),
+            "community": flatten_text(self.community),
+            "title": split_paragraphs([self.title]),
+            "paragraphs": split_paragraphs(self.paragraphs),
+            "signed": flatten_text(self.signed) or flatten_text(self.community),
+            "day": format_chinese_date(self.day),
             "phone": self.phone,
             "link": self.link,
-            "qr": qr(self.link),
+            "qr": draw_qr_code(self.link),
             "day_code": self.day_code,
             "number": self.number,
-            "kind": flat(self.kind),
+            "kind": flatten_text(self.kind),
             "paper": self.paper,
         }

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import Content, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.piece import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
 PPI = 270  # the page is four inches wide, so this gives 1,080 pixels
 
@@ -47,29 +47,29 @@ class PhonePicture:
     foot: Sequence[str] = ()
 
     def __post_init__(self) -> None:
-        piece.line("社区", self.community)
-        piece.line("类别", self.kind, 24)
-        piece.line("标题", self.title, 200)
-        piece.line("正文", self.text, piece.MANY, needed=False)
-        piece.line("扫码", self.scan)
-        piece.lines("内容", [text for fact in self.facts for text in fact], piece.MANY, at_most=80)
-        piece.lines("落款", self.foot, at_most=4)
-        piece.link(self.link)
+        piece.validate_text("社区", self.community)
+        piece.validate_text("类别", self.kind, 24)
+        piece.validate_text("标题", self.title, 200)
+        piece.validate_text("正文", self.text, piece.MANY, needed=False)
+        piece.validate_text("扫码", self.scan)
+        piece.validate_text_list("内容", [text for fact in self.facts for text in fact], piece.MANY, at_most=80)
+        piece.validate_text_list("落款", self.foot, at_most=4)
+        piece.validate_link(self.link)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the picture's data for the typst template."""
         return {
-            "community": flat(self.community),
-            "kind": flat(self.kind),
-            "title": flat(self.title),
-            "text": paragraphs([self.text]),
-            "facts": [[flat(label), paragraphs([value])] for label, value in self.facts],
-            "scan": paragraphs([self.scan]),
-            "foot": paragraphs(self.foot),
-            "qr": qr(self.link),
+            "community": flatten_text(self.community),
+            "kind": flatten_text(self.kind),
+            "title": flatten_text(self.title),
+            "text": split_paragraphs([self.text]),
+            "facts": [[flatten_text(label), split_paragraphs([value])] for label, value in self.facts],
+            "scan": split_paragraphs([self.scan]),
+            "foot": split_paragraphs(self.foot),
+            "qr": draw_qr_code(self.link),
         }

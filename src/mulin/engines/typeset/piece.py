@@ -7,11 +7,11 @@ import unicodedata
 from collections.abc import Sequence
 from typing import Any, ClassVar, NamedTuple, Protocol, runtime_checkable
 
-Content = dict[str, Any]
+TemplateData = dict[str, Any]
 """Nested dicts and lists of str, `Narrow`, int, float and bool, as the template reads them."""
 
 
-class Narrow(NamedTuple):
+class NarrowText(NamedTuple):
     """A text for a narrow space, with the longest unbroken run that fits there, in characters."""
 
     text: str
@@ -43,7 +43,7 @@ class Piece(Protocol):
     def heading(self) -> str:
         """Return the PDF's title, which a screen reader announces first."""
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the document's data for its typst template."""
 
 
@@ -52,12 +52,12 @@ def is_blank(text: str) -> bool:
     return all(char.isspace() or unicodedata.category(char) in {"Cf", "Mn"} for char in text)
 
 
-def line(field: str, text: str, most: int = 120, *, needed: bool = True) -> None:
+def validate_text(field: str, text: str, most: int = 120, *, needed: bool = True) -> None:
     """Raise BadSheet unless a field is a string of at most `most` characters, and not blank if it is needed.
 
     Examples
     --------
-    >>> line("姓名", "")
+    >>> validate_text("姓名", "")
     Traceback (most recent call last):
     ...
     mulin.engines.typeset.piece.BadSheet: 姓名：不能空着。
@@ -71,7 +71,9 @@ def line(field: str, text: str, most: int = 120, *, needed: bool = True) -> None
         raise BadSheet(field, f"最多 {most} 个字，现在有 {len(text)} 个")
 
 
-def lines(field: str, texts: Sequence[str], most: int = 120, *, at_most: int = MANY, needed: bool = False) -> None:
+def validate_text_list(
+    field: str, texts: Sequence[str], most: int = 120, *, at_most: int = MANY, needed: bool = False
+) -> None:
     """Raise BadSheet unless a field is a sequence of strings within the limits on count and length."""
     if isinstance(texts, str) or not isinstance(texts, Sequence):
         raise BadSheet(field, "要是一列文字")
@@ -80,44 +82,44 @@ def lines(field: str, texts: Sequence[str], most: int = 120, *, at_most: int = M
     if len(texts) > at_most:
         raise BadSheet(field, f"最多 {at_most} 条，现在有 {len(texts)} 条")
     for text in texts:
-        line(field, text, most, needed=False)
+        validate_text(field, text, most, needed=False)
 
 
-def shaped(field: str, text: str, shape: re.Pattern[str], why: str, *, needed: bool = True) -> None:
+def validate_pattern(field: str, text: str, shape: re.Pattern[str], why: str, *, needed: bool = True) -> None:
     """Raise BadSheet if a non-empty field does not match its regular expression, or a needed one is blank."""
-    line(field, text, 200, needed=needed)
+    validate_text(field, text, 200, needed=needed)
     if text and not shape.fullmatch(text):
         raise BadSheet(field, why)
 
 
-def phone(text: str, *, needed: bool = True) -> None:
+def validate_phone(text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a telephone number has only digits and the usual separators."""
-    shaped("电话", text, PHONE, "只能有数字和 + - ( ) 空格", needed=needed)
+    validate_pattern("电话", text, PHONE, "只能有数字和 + - ( ) 空格", needed=needed)
 
 
-def link(text: str, *, needed: bool = True) -> None:
+def validate_link(text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a web address is short and plain enough for a QR code."""
-    shaped("网址", text, LINK, "要以 http:// 或 https:// 开头，不带空格，最多 190 个字符", needed=needed)
+    validate_pattern("网址", text, LINK, "要以 http:// 或 https:// 开头，不带空格，最多 190 个字符", needed=needed)
 
 
-def code(field: str, text: str, *, needed: bool = True) -> None:
+def validate_code(field: str, text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a field is a short code of Latin letters and digits, optionally in groups."""
-    line(field, text, 32, needed=needed)
-    shaped(field, text, CODE, "只能是字母和数字，可用 - 或空格分组", needed=needed)
+    validate_text(field, text, 32, needed=needed)
+    validate_pattern(field, text, CODE, "只能是字母和数字，可用 - 或空格分组", needed=needed)
 
 
-def one_of(field: str, value: str, known: Sequence[str]) -> None:
+def validate_choice(field: str, value: str, known: Sequence[str]) -> None:
     """Raise BadSheet unless a field's value is one of the known choices."""
     if value not in known:
         raise BadSheet(field, "只能是 " + "、".join(known))
 
 
-def paragraphs(texts: Sequence[str]) -> list[str]:
+def split_paragraphs(texts: Sequence[str]) -> list[str]:
     r"""Split texts into paragraphs at their line breaks, dropping blank lines.
 
     Examples
     --------
-    >>> paragraphs(["一。\n\n二。", " "])
+    >>> split_paragraphs(["一。\n\n二。", " "])
     ['一。', '二。']
 
     """
@@ -126,6 +128,6 @@ def paragraphs(texts: Sequence[str]) -> list[str]:
     ]
 
 
-def flat(text: str) -> str:
+def flatten_text(text: str) -> str:
     """Join a text's lines into one, separated by spaces."""
-    return " ".join(paragraphs([text]))
+    return " ".join(split_paragraphs([text]))

@@ -9,9 +9,9 @@ from typing import ClassVar, Literal
 
 from mulin.engines.typeset import blocks, piece
 from mulin.engines.typeset.blocks import Block
-from mulin.engines.typeset.dates import english_day, full_day
-from mulin.engines.typeset.piece import Content, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+from mulin.engines.typeset.piece import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -63,36 +63,36 @@ class Poster:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.line("社区", self.community)
-        piece.line("类别", self.kind, 24)
-        piece.line("标题", self.title)
-        piece.line("落款", self.signed, needed=False)
-        piece.line("扫码", self.scan, 60, needed=False)
-        piece.phone(self.phone)
-        piece.link(self.link)
-        piece.code("校验码", self.day_code, needed=False)
-        piece.code("编号", self.number, needed=False)
-        piece.one_of("纸张", self.paper, ("A4", "A3"))
-        blocks.check(self.blocks)
+        piece.validate_text("社区", self.community)
+        piece.validate_text("类别", self.kind, 24)
+        piece.validate_text("标题", self.title)
+        piece.validate_text("落款", self.signed, needed=False)
+        piece.validate_text("扫码", self.scan, 60, needed=False)
+        piece.validate_phone(self.phone)
+        piece.validate_link(self.link)
+        piece.validate_code("校验码", self.day_code, needed=False)
+        piece.validate_code("编号", self.number, needed=False)
+        piece.validate_choice("纸张", self.paper, ("A4", "A3"))
+        blocks.validate_blocks(self.blocks)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the poster's data for the typst template."""
         return {
-            "community": flat(self.community),
-            "kind": flat(self.kind),
-            "title": paragraphs([self.title]),
-            "blocks": blocks.content(self.blocks),
-            "signed": flat(self.signed) or flat(self.community),
-            "day": english_day(self.day) if self.english else full_day(self.day),
+            "community": flatten_text(self.community),
+            "kind": flatten_text(self.kind),
+            "title": split_paragraphs([self.title]),
+            "blocks": blocks.serialize_blocks(self.blocks),
+            "signed": flatten_text(self.signed) or flatten_text(self.community),
+            "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "phone": self.phone,
             "link": self.link,
-            "scan": flat(self.scan),
-            "qr": qr(self.link),
+            "scan": flatten_text(self.scan),
+            "qr": draw_qr_code(self.link),
             "day_code": self.day_code,
             "number": self.number,
             "paper": self.paper,

@@ -17,7 +17,7 @@ from mulin.engines.typeset.drawn import Drawn
 from mulin.engines.typeset.election_ballot import ElectionBallot
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.form import Form
-from mulin.engines.typeset.glyphs import Ink
+from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.label import Label
 from mulin.engines.typeset.large_print import LargePrint
 from mulin.engines.typeset.letter import Letter
@@ -25,19 +25,19 @@ from mulin.engines.typeset.list_sheet import ListSheet
 from mulin.engines.typeset.look import Look
 from mulin.engines.typeset.notice import Notice
 from mulin.engines.typeset.phone_picture import PhonePicture
-from mulin.engines.typeset.piece import BadSheet, Narrow, Piece
+from mulin.engines.typeset.piece import BadSheet, NarrowText, Piece
 from mulin.engines.typeset.poster import Poster
-from mulin.engines.typeset.qr import Drawing
+from mulin.engines.typeset.qr import SvgImage
 from mulin.engines.typeset.record import Record
 from mulin.engines.typeset.slip import Slip
 from mulin.engines.typeset.small_form import SmallForm
 from mulin.engines.typeset.volume import Volume
 
 TEMPLATES: Final = Path(__file__).with_name("templates")
-STANDARD: Final = "ua-1"
+PDF_STANDARD: Final = "ua-1"
 LARGE_RUN: Final = 8  # pages or pieces
 COMPILATIONS_KEPT: Final = 10  # typst drops what so many compilations have not used
-KINDS: Final[dict[str, type[Piece]]] = {
+DOCUMENT_CLASSES: Final[dict[str, type[Piece]]] = {
     "slip": Slip,
     "large_print": LargePrint,
     "notice": Notice,
@@ -56,7 +56,7 @@ KINDS: Final[dict[str, type[Piece]]] = {
     "label": Label,
     "phone_picture": PhonePicture,
 }
-Name = Literal[
+DocumentKind = Literal[
     "slip",
     "large_print",
     "notice",
@@ -98,7 +98,7 @@ class Sheet:
 
 
 def sheet(
-    name: Name, data: Piece | Sequence[Piece], *, book: FontBook | None = None, look: Look | None = None
+    name: DocumentKind, data: Piece | Sequence[Piece], *, book: FontBook | None = None, look: Look | None = None
 ) -> Sheet:
     """Render one document, or a batch of the same kind, as a PDF.
 
@@ -139,27 +139,32 @@ def sheet(
 
     """
     chosen = book or FontBook.of_machine()
-    compiler, missing = _compiler(name, data, chosen, look)
-    pdf = cast("bytes", compiler.compile(format="pdf", pdf_standards=STANDARD))
+    compiler, missing = _build_typst_compiler(name, data, chosen, look)
+    pdf = cast("bytes", compiler.compile(format="pdf", pdf_standards=PDF_STANDARD))
     pages = int(compiler.query("<end>", field="value", one=True))
     if pages > LARGE_RUN or (isinstance(data, Sequence) and len(data) > LARGE_RUN):
-        _forget(chosen)
+        _flush_typst_cache(chosen)
     return Sheet(pdf=pdf, pages=pages, missing=missing)
 
 
 def pictures(
-    name: Name, data: Piece | Sequence[Piece], *, ppi: int = 110, book: FontBook | None = None, look: Look | None = None
+    name: DocumentKind,
+    data: Piece | Sequence[Piece],
+    *,
+    ppi: int = 110,
+    book: FontBook | None = None,
+    look: Look | None = None,
 ) -> list[bytes]:
     """Render a document as one PNG per page, for a preview on screen.
 
     Parameters and errors are those of `sheet`; `ppi` is the resolution in pixels per inch.
     """
-    compiler, _ = _compiler(name, data, book or FontBook.of_machine(), look)
+    compiler, _ = _build_typst_compiler(name, data, book or FontBook.of_machine(), look)
     drawn = cast("bytes | list[bytes]", compiler.compile(format="png", ppi=ppi))
     return [drawn] if isinstance(drawn, bytes) else drawn
 
 
-def marks(name: Name, data: Piece | Sequence[Piece], *, book: FontBook | None = None) -> list[dict[str, Any]]:
+def marks(name: DocumentKind, data: Piece | Sequence[Piece], *, book: FontBook | None = None) -> list[dict[str, Any]]:
     """Return the page and vertical position of each named marker in a rendered document.
 
     Returns
@@ -169,29 +174,29 @@ def marks(name: Name, data: Piece | Sequence[Piece], *, book: FontBook | None = 
         `fold` and `secret`.
 
     """
-    compiler, _ = _compiler(name, data, book or FontBook.of_machine())
+    compiler, _ = _build_typst_compiler(name, data, book or FontBook.of_machine())
     found: list[dict[str, Any]] = json.loads(compiler.query("<mark>", field="value"))
     return found
 
 
-def _forget(book: FontBook) -> None:
+def _flush_typst_cache(book: FontBook) -> None:
     """Make typst drop its memory cache: forty receipts leave 100 MB behind, and ten such runs a gigabyte."""
     compiler = typst.Compiler(font_paths=book.handle)
     for _ in range(COMPILATIONS_KEPT + 1):
         compiler.compile(b"", format="svg")
 
 
-def _compiler(
+def _build_typst_compiler(
     name: str, data: Piece | Sequence[Piece], book: FontBook, look: Look | None = None
 ) -> tuple[typst.Compiler, tuple[str, ...]]:
-    pieces = _pieces(name, data)
+    pieces = _validate_document_batch(name, data)
     first = pieces[0]
-    ink = Ink(book, first.room)
+    ink = TextSanitizer(book, first.room)
     content = {
         "fonts": book.chains,
         "look": asdict(look) if look else {},
         "title": ink.make_printable(first.heading),
-        "pieces": [_inked(each.content(), ink) for each in pieces],
+        "pieces": [_sanitize_content(each.content(), ink) for each in pieces],
     }
     compiler = typst.Compiler(
         str(TEMPLATES / f"{first.template}.typ"),
@@ -205,13 +210,13 @@ def _compiler(
     return compiler, ink.missing
 
 
-def _pieces(name: str, data: Piece | Sequence[Piece]) -> list[Piece]:
-    if name not in KINDS:
-        raise BadSheet("纸的种类", "只能是 " + "、".join(KINDS))
+def _validate_document_batch(name: str, data: Piece | Sequence[Piece]) -> list[Piece]:
+    if name not in DOCUMENT_CLASSES:
+        raise BadSheet("纸的种类", "只能是 " + "、".join(DOCUMENT_CLASSES))
     pieces = list(data) if isinstance(data, list | tuple) else [data]
     if not pieces:
         raise BadSheet("内容", "一张也没有")
-    kind = KINDS[name]
+    kind = DOCUMENT_CLASSES[name]
     if not all(type(each) is kind for each in pieces):
         raise BadSheet("内容", f"“{name}”只收 {kind.__name__}")
     if len({(getattr(each, "paper", ""), getattr(each, "lying", False)) for each in pieces}) > 1:
@@ -219,16 +224,16 @@ def _pieces(name: str, data: Piece | Sequence[Piece]) -> list[Piece]:
     return pieces
 
 
-def _inked(value: Any, ink: Ink) -> Any:
+def _sanitize_content(value: Any, ink: TextSanitizer) -> Any:
     """Make every string in the template data printable, leaving drawings as they are."""
     if isinstance(value, str):
         return ink.make_printable(value)
-    if isinstance(value, Narrow):
+    if isinstance(value, NarrowText):
         return ink.make_printable(value.text, value.room)
-    if isinstance(value, Drawing):
+    if isinstance(value, SvgImage):
         return value._asdict()
     if isinstance(value, list):
-        return [_inked(each, ink) for each in value]
+        return [_sanitize_content(each, ink) for each in value]
     if isinstance(value, dict):
-        return {key: _inked(each, ink) for key, each in value.items()}
+        return {key: _sanitize_content(each, ink) for key, each in value.items()}
     return value

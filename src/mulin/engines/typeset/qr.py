@@ -10,14 +10,14 @@ import segno
 from mulin.engines.typeset.piece import BadSheet
 
 
-class Drawing(NamedTuple):
+class SvgImage(NamedTuple):
     """An SVG image, with its width in barcode modules."""
 
     svg: str
     modules: int
 
 
-def qr(text: str) -> Drawing:
+def draw_qr_code(text: str) -> SvgImage:
     """Draw a QR code as black-on-transparent SVG, without its quiet zone.
 
     The templates keep four modules free around it, as the standard asks; drawn in, the zone would push the code out
@@ -44,7 +44,7 @@ def qr(text: str) -> Drawing:
 
     Examples
     --------
-    >>> drawing = qr("https://example.org/t/7")
+    >>> drawing = draw_qr_code("https://example.org/t/7")
     >>> drawing.modules, drawing.svg[:42]
     (25, '<svg xmlns="http://www.w3.org/2000/svg" vi')
 
@@ -66,4 +66,4 @@ def qr(text: str) -> Drawing:
                 path.append(f"M{x} {y}h{width}v1h-{width}z")
             x += width
     drawing = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {side} {side}"><path d="{"".join(path)}"/></svg>'
-    return Drawing(drawing, side)
+    return SvgImage(drawing, side)

@@ -9,11 +9,11 @@ from typing import ClassVar, Literal
 
 from mulin.engines.typeset import blocks, piece
 from mulin.engines.typeset.blocks import Block
-from mulin.engines.typeset.dates import english_day, full_day
-from mulin.engines.typeset.piece import Content, flat, paragraphs
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+from mulin.engines.typeset.piece import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.qr import draw_qr_code
 
-ACROSS = 36  # characters in the full width of a table, less the insets of its cells
+TABLE_WIDTH_CHARS = 36  # characters in the full width of a table, less the insets of its cells
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,35 +62,35 @@ class Record:
     size: Literal[12, 14, 16] = 12
 
     def __post_init__(self) -> None:
-        piece.line("社区", self.community)
-        piece.line("标题", self.title)
-        piece.code("编号", self.number, needed=False)
-        piece.line("情况", self.standing, 200, needed=False)
-        piece.line("核对", self.proof, 400, needed=False)
-        piece.line("扫码", self.scan, 60, needed=False)
-        piece.phone(self.phone)
+        piece.validate_text("社区", self.community)
+        piece.validate_text("标题", self.title)
+        piece.validate_code("编号", self.number, needed=False)
+        piece.validate_text("情况", self.standing, 200, needed=False)
+        piece.validate_text("核对", self.proof, 400, needed=False)
+        piece.validate_text("扫码", self.scan, 60, needed=False)
+        piece.validate_phone(self.phone)
         if self.link:
-            piece.link(self.link)
-        blocks.check(self.blocks)
+            piece.validate_link(self.link)
+        blocks.validate_blocks(self.blocks)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the meeting document's data for the typst template."""
         return {
-            "community": flat(self.community),
-            "title": paragraphs([self.title]),
+            "community": flatten_text(self.community),
+            "title": split_paragraphs([self.title]),
             "number": self.number,
-            "standing": flat(self.standing),
-            "blocks": blocks.content(self.blocks, ACROSS * 12 // self.size),
+            "standing": flatten_text(self.standing),
+            "blocks": blocks.serialize_blocks(self.blocks, TABLE_WIDTH_CHARS * 12 // self.size),
             "size": self.size,
-            "proof": flat(self.proof),
+            "proof": flatten_text(self.proof),
             "phone": self.phone,
-            "day": english_day(self.day) if self.english else full_day(self.day),
-            "qr": qr(self.link) if self.link else None,
-            "scan": flat(self.scan),
+            "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
+            "qr": draw_qr_code(self.link) if self.link else None,
+            "scan": flatten_text(self.scan),
             "english": self.english,
         }

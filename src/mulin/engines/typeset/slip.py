@@ -7,9 +7,14 @@ from datetime import date
 from typing import ClassVar, Literal
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import english_day, full_day, short_day, weekday
-from mulin.engines.typeset.piece import BadSheet, Content, flat
-from mulin.engines.typeset.qr import qr
+from mulin.engines.typeset.dates import (
+    format_chinese_date,
+    format_chinese_weekday,
+    format_english_date,
+    format_short_chinese_date,
+)
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.qr import draw_qr_code
 
 SECRET_LENGTH = 8
 
@@ -78,19 +83,19 @@ class Slip:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.code("编号", self.number)
-        piece.code("密码", self.secret)
+        piece.validate_code("编号", self.number)
+        piece.validate_code("密码", self.secret)
         if len(self.secret) != SECRET_LENGTH or not self.secret.isalnum():
             raise BadSheet("密码", "要正好 8 个字母或数字")
-        piece.line("社区", self.community)
-        piece.line("下一步", self.next_step, 80, needed=False)
-        piece.line("事由", self.about, 60, needed=False)
-        piece.line("门牌", self.door, 120, needed=False)
-        piece.line("接听时间", self.hours, 60, needed=False)
-        piece.line("交给", self.handed_to, 120, needed=False)
-        piece.phone(self.phone)
-        piece.link(self.link)
-        piece.one_of("纸张", self.paper, ("roll", "A5"))
+        piece.validate_text("社区", self.community)
+        piece.validate_text("下一步", self.next_step, 80, needed=False)
+        piece.validate_text("事由", self.about, 60, needed=False)
+        piece.validate_text("门牌", self.door, 120, needed=False)
+        piece.validate_text("接听时间", self.hours, 60, needed=False)
+        piece.validate_text("交给", self.handed_to, 120, needed=False)
+        piece.validate_phone(self.phone)
+        piece.validate_link(self.link)
+        piece.validate_choice("纸张", self.paper, ("roll", "A5"))
         if self.heard > self.recorded:
             raise BadSheet("登记日期", "不能早于听到的日期")
         if self.answer_by < self.recorded:
@@ -101,27 +106,27 @@ class Slip:
         """Return the document's title."""
         return f"民声回执 {self.number}"
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the receipt's data for the typst template."""
-        said = full_day(self.recorded) + "听到并登记"
+        said = format_chinese_date(self.recorded) + "听到并登记"
         if self.heard != self.recorded:
-            said = f"{full_day(self.heard)}听到，{short_day(self.recorded, self.heard)}登记"
+            said = f"{format_chinese_date(self.heard)}听到，{format_short_chinese_date(self.recorded, self.heard)}登记"
         return {
             "number": self.number,
             "secret": [self.secret[:4], self.secret[4:]],
-            "community": flat(self.community),
+            "community": flatten_text(self.community),
             "said": said,
-            "answer_by": short_day(self.answer_by, self.recorded),
-            "answer_weekday": weekday(self.answer_by),
-            "next_step": flat(self.next_step),
-            "about": flat(self.about),
-            "door": flat(self.door),
+            "answer_by": format_short_chinese_date(self.answer_by, self.recorded),
+            "answer_weekday": format_chinese_weekday(self.answer_by),
+            "next_step": flatten_text(self.next_step),
+            "about": flatten_text(self.about),
+            "door": flatten_text(self.door),
             "phone": self.phone,
-            "hours": flat(self.hours),
+            "hours": flatten_text(self.hours),
             "link": self.link,
-            "qr": qr(self.link),
-            "handed_to": flat(self.handed_to),
+            "qr": draw_qr_code(self.link),
+            "handed_to": flatten_text(self.handed_to),
             "reissued": self.reissued,
             "paper": self.paper,
-            "english": english_day(self.answer_by) if self.english else "",
+            "english": format_english_date(self.answer_by) if self.english else "",
         }

@@ -8,7 +8,7 @@ from typing import ClassVar
 
 from mulin.engines.typeset import form, piece
 from mulin.engines.typeset.form import Blank, Choice
-from mulin.engines.typeset.piece import BadSheet, Content, flat
+from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
 
 MOST_LINES = 9  # what a quarter of a page holds beside its head and foot
 MOST_CHOICE = 26  # characters of a choice, its label and its options, that stay within two lines
@@ -48,17 +48,17 @@ class SmallForm:
     number: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title, 20)
-        piece.line("社区", self.community)
-        piece.line("会议", self.meeting)
-        piece.line("须知", self.rule, 100)
-        piece.code("序号", self.serial, needed=False)
-        piece.code("编号", self.number, needed=False)
-        piece.phone(self.phone)
+        piece.validate_text("标题", self.title, 20)
+        piece.validate_text("社区", self.community)
+        piece.validate_text("会议", self.meeting)
+        piece.validate_text("须知", self.rule, 100)
+        piece.validate_code("序号", self.serial, needed=False)
+        piece.validate_code("编号", self.number, needed=False)
+        piece.validate_phone(self.phone)
         for field in self.fields:
             if not isinstance(field, Blank | Choice):
                 raise BadSheet("栏目", "小条上只能填写或选择")
-            form.check(field)
+            form.validate_form_field(field)
             if isinstance(field, Choice) and len(field.label + "".join(field.options)) > MOST_CHOICE:
                 raise BadSheet(field.label, f"一行最多 {MOST_CHOICE} 个字")
         taken = sum(field.lines if isinstance(field, Blank) else 1 for field in self.fields)
@@ -68,17 +68,17 @@ class SmallForm:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(self.title)
+        return flatten_text(self.title)
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the small form's data for the typst template."""
         return {
-            "title": flat(self.title),
-            "community": flat(self.community),
-            "meeting": flat(self.meeting),
+            "title": flatten_text(self.title),
+            "community": flatten_text(self.community),
+            "meeting": flatten_text(self.meeting),
             "number": self.number,
             "serial": self.serial,
-            "fields": [form.content(field) for field in self.fields],
-            "rule": flat(self.rule),
+            "fields": [form.serialize_form_field(field) for field in self.fields],
+            "rule": flatten_text(self.rule),
             "phone": self.phone,
         }

@@ -10,10 +10,10 @@ from itertools import groupby
 from typing import ClassVar
 
 from mulin.engines.typeset import piece
-from mulin.engines.typeset.dates import MONTHS, english_day, weekday
-from mulin.engines.typeset.piece import BadSheet, Content, Narrow, flat, paragraphs
+from mulin.engines.typeset.dates import MONTHS, format_chinese_weekday, format_english_date
+from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 
-MOST = 20_000  # entries
+MAX_NOTES = 20_000  # entries
 MARGIN_ROOM = 10  # characters of the margin's 9 points
 LONGEST = 20_000
 TEXT_ROOM, TOGETHER = 28, 20  # characters of a line; so many lines go to the next page rather than apart
@@ -46,13 +46,13 @@ class Noted:
     later: Sequence[tuple[str, str]] = ()
 
     def __post_init__(self) -> None:
-        piece.line("时间", self.time, 20)
-        piece.line("地点", self.place, needed=False)
-        piece.line("正文", self.text, LONGEST, needed=False)
-        piece.lines("页边", self.margin, 4_000)
+        piece.validate_text("时间", self.time, 20)
+        piece.validate_text("地点", self.place, needed=False)
+        piece.validate_text("正文", self.text, LONGEST, needed=False)
+        piece.validate_text_list("页边", self.margin, 4_000)
         for when, text in self.later:
-            piece.line("补记的时间", when, 60)
-            piece.line("补记", text, LONGEST, needed=False)
+            piece.validate_text("补记的时间", when, 60)
+            piece.validate_text("补记", text, LONGEST, needed=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,38 +90,38 @@ class Volume:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title, 60)
-        piece.line("写的人", self.writer)
-        piece.line("社区", self.community)
-        piece.line("年份", self.period, 60)
-        piece.phone(self.phone)
-        piece.lines("说明", self.about, 300, at_most=10)
-        piece.line("给捡到的人", self.found, 300, needed=False)
-        if not 1 <= len(self.notes) <= MOST:
-            raise BadSheet("内容", f"要有 1 到 {MOST} 条")
+        piece.validate_text("标题", self.title, 60)
+        piece.validate_text("写的人", self.writer)
+        piece.validate_text("社区", self.community)
+        piece.validate_text("年份", self.period, 60)
+        piece.validate_phone(self.phone)
+        piece.validate_text_list("说明", self.about, 300, at_most=10)
+        piece.validate_text("给捡到的人", self.found, 300, needed=False)
+        if not 1 <= len(self.notes) <= MAX_NOTES:
+            raise BadSheet("内容", f"要有 1 到 {MAX_NOTES} 条")
         if any(after.day < before.day for before, after in zip(self.notes, self.notes[1:], strict=False)):
             raise BadSheet("内容", "要按日子先后排好")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flat(f"{self.title} {self.period}")
+        return flatten_text(f"{self.title} {self.period}")
 
-    def content(self) -> Content:
+    def content(self) -> TemplateData:
         """Return the diary's data for the typst template."""
         return {
-            "title": flat(self.title),
-            "writer": flat(self.writer),
-            "community": flat(self.community),
-            "period": flat(self.period),
+            "title": flatten_text(self.title),
+            "writer": flatten_text(self.writer),
+            "community": flatten_text(self.community),
+            "period": flatten_text(self.period),
             "phone": self.phone,
-            "about": paragraphs(self.about),
-            "found": flat(self.found),
+            "about": split_paragraphs(self.about),
+            "found": flatten_text(self.found),
             "english": self.english,
             "months": [
                 {
                     "name": self._format_month(month),
-                    "days": [self._serialize_day(day, notes) for day, notes in groupby(part, _day_of)],
+                    "days": [self._serialize_day(day, notes) for day, notes in groupby(part, _get_note_day)],
                 }
                 for month, part in groupby(self.notes, lambda note: note.day.replace(day=1))
             ],
@@ -131,45 +131,45 @@ class Volume:
     def _format_month(self, first: date) -> str:
         return f"{MONTHS[first.month - 1]} {first.year}" if self.english else f"{first.year}年{first.month}月"
 
-    def _serialize_day(self, day: date, notes: Iterable[Noted]) -> Content:
-        name = english_day(day) if self.english else f"{day.month}月{day.day}日　{weekday(day)}"
-        return {"name": name, "notes": [_note(note) for note in notes]}
+    def _serialize_day(self, day: date, notes: Iterable[Noted]) -> TemplateData:
+        name = format_english_date(day) if self.english else f"{day.month}月{day.day}日　{format_chinese_weekday(day)}"
+        return {"name": name, "notes": [_serialize_note(note) for note in notes]}
 
-    def _build_place_index(self) -> list[Content]:
+    def _build_place_index(self) -> list[TemplateData]:
         """Return each place with the numbers of its notes, in natural order: 2-101 before 12-101."""
         at: dict[str, list[int]] = {}
         for number, note in enumerate(self.notes):
-            at.setdefault(flat(note.place), []).append(number)
-        return [{"name": name, "notes": at[name]} for name in sorted(at, key=in_order)]
+            at.setdefault(flatten_text(note.place), []).append(number)
+        return [{"name": name, "notes": at[name]} for name in sorted(at, key=natural_sort_key)]
 
 
-def _day_of(note: Noted) -> date:
+def _get_note_day(note: Noted) -> date:
     return note.day
 
 
-def _lines(texts: Iterable[str], room: int) -> int:
+def _estimate_line_count(texts: Iterable[str], room: int) -> int:
     """Estimate the most lines that texts take at `room` characters a line."""
     return sum(1 + len(line) // room for text in texts for line in text.splitlines())
 
 
-def _note(note: Noted) -> Content:
+def _serialize_note(note: Noted) -> TemplateData:
     body = [note.text, *(part for added in note.later for part in added)]
     return {
-        "whole": max(_lines(body, TEXT_ROOM), _lines(note.margin, MARGIN_ROOM)) <= TOGETHER,
+        "whole": max(_estimate_line_count(body, TEXT_ROOM), _estimate_line_count(note.margin, MARGIN_ROOM)) <= TOGETHER,
         "time": note.time,
-        "place": Narrow(flat(note.place), MARGIN_ROOM),
-        "margin": [Narrow(flat(line), MARGIN_ROOM) for line in note.margin],
-        "text": paragraphs([note.text]),
-        "later": [{"when": when, "text": paragraphs([text])} for when, text in note.later],
+        "place": NarrowText(flatten_text(note.place), MARGIN_ROOM),
+        "margin": [NarrowText(flatten_text(line), MARGIN_ROOM) for line in note.margin],
+        "text": split_paragraphs([note.text]),
+        "later": [{"when": when, "text": split_paragraphs([text])} for when, text in note.later],
     }
 
 
-def in_order(name: str) -> list[tuple[int, str]]:
+def natural_sort_key(name: str) -> list[tuple[int, str]]:
     """Return a sort key that compares the numbers in a place name numerically.
 
     Examples
     --------
-    >>> sorted(["12-101", "2-1001", "2-101", "凉亭"], key=in_order)
+    >>> sorted(["12-101", "2-1001", "2-101", "凉亭"], key=natural_sort_key)
     ['2-101', '2-1001', '12-101', '凉亭']
 
     """

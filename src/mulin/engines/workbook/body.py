@@ -7,23 +7,23 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from mulin.engines.workbook.grid import Grid
-from mulin.engines.workbook.heads import Heads, count_known, list_labels
-from mulin.engines.workbook.hints import squeeze
+from mulin.engines.workbook.grid import SheetView
+from mulin.engines.workbook.heads import TableHeader, count_known_headings, list_heading_candidates
+from mulin.engines.workbook.hints import remove_spaces_nfkc
 from mulin.engines.workbook.references import REFERENCE, parse_area
 from mulin.engines.workbook.sheet import Value
-from mulin.engines.workbook.slots import is_placeholder
+from mulin.engines.workbook.slots import is_placeholder_text
 
 _TOTAL = re.compile(r".{0,6}(?:合计|总计|小计|共计)(?:[:(].*|人数|金额)?|总数|汇总|累计|全(?:街道?|镇|乡|区|社区)")
-_CLOSING = re.compile(
+_FOOTER_TEXT = re.compile(
     r"\(?(?:注意?|备注|附注|说明|填[表报写]说明|填[表报写]要求|注意事项|逻辑关系|以下空白)(?:[:\d)]|$)"
     r"|.{0,8}(?:负责人|填[表报]人|制表人?|审核人?|经办人|领导|书记|主任|电话|日期|时间|单位|签字|签名|意见)(?:\(.*\))?:"
     r"|.*\((?:盖章|公章|签字|签章)\)|(?:单位|社区)?(?:负责人|填[表报]人|制表人|审核人)$"
 )
-_MARKED = re.compile(
+_EXAMPLE_MARKER = re.compile(
     r"\(?(?:填[写表报])?(?:[示样范举]?例|例如|例子|如|样表|样本)\d?[:)]?|.*\([示样范]?例\)|[示样范]?例:.*|.*(?:[此本]行.*[示样]例|[示样]例.*删).*"
 )
-_INVENTED = re.compile(r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例")
+_DUMMY_VALUE = re.compile(r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例")
 _PLACE = re.compile(r"街道|乡镇|区县|社区")
 _FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")
 _DOTS = re.compile(r"[.…·]{2,}|…")
@@ -32,7 +32,7 @@ MOST_EXAMPLES = 3
 
 
 @dataclass
-class Body:
+class TableBody:
     """A table's row numbers, grouped by the role of each row."""
 
     entries: list[int] = field(default_factory=list)
@@ -52,27 +52,27 @@ def is_dots(value: Value) -> bool:
     return isinstance(value, str) and bool(_DOTS.fullmatch(value.strip()))
 
 
-def is_waiting(value: Value) -> bool:
+def is_placeholder_value(value: Value) -> bool:
     """Return whether a cell's content is only a placeholder for a value."""
-    return isinstance(value, str) and (is_placeholder(value) or is_dots(value))
+    return isinstance(value, str) and (is_placeholder_text(value) or is_dots(value))
 
 
-class _Scanner:
+class _RowClassifier:
     def __init__(
         self,
-        grid: Grid,
-        heads: Heads,
+        grid: SheetView,
+        heads: TableHeader,
         columns: Sequence[int],
         serials: set[int],
     ) -> None:
         self.grid, self.heads, self.columns, self.serials = grid, heads, columns, serials
-        self.body = Body()
+        self.body = TableBody()
         self.ruled = any(grid.is_ruled(heads.bottom + down, columns) for down in (1, 2, 3))
         self.signature = self.read_row_signature(heads.rows[0])
         self.started = False
 
     def read_row_signature(self, row: int) -> list[str]:
-        return [squeeze(str(value)) for value in self.grid.read_row(row).values()]
+        return [remove_spaces_nfkc(str(value)) for value in self.grid.read_row(row).values()]
 
     def read_content(self, row: int) -> dict[int, Value]:
         """Return a row's values within the table, without placeholders and preprinted serial numbers."""
@@ -80,7 +80,7 @@ class _Scanner:
             column: value
             for column, value in self.grid.read_row(row).items()
             if self.heads.left <= column <= self.heads.right
-            and not is_waiting(value)
+            and not is_placeholder_value(value)
             and not (column in self.serials and str(value).strip(" .、").isdigit())
         }
 
@@ -90,7 +90,7 @@ class _Scanner:
     def is_total(self, row: int, content: dict[int, Value]) -> bool:
         texts = [value for value in content.values() if isinstance(value, str)]
         if texts:
-            first, *second = map(squeeze, texts[:2])  # the first may be the name of a group
+            first, *second = map(remove_spaces_nfkc, texts[:2])  # the first may be the name of a group
             return bool(_TOTAL.fullmatch(first)) or (len(texts) == 2 and second[0] in {"合计", "小计"})
         for column in self.columns:
             if self.grid.sheet.has_formula(row, column):
@@ -106,8 +106,8 @@ class _Scanner:
         return len(content) == 1 and covered > 1 and 2 * covered > len(self.columns)
 
     def is_footer_row(self, row: int, content: dict[int, Value]) -> bool:
-        first = squeeze(str(next(iter(content.values()))))
-        if _CLOSING.match(first) or self.is_banner(row, content):
+        first = remove_spaces_nfkc(str(next(iter(content.values()))))
+        if _FOOTER_TEXT.match(first) or self.is_banner(row, content):
             return True
         if 2 * len(content) > len(self.columns) or self.grid.is_ruled(row, self.columns):
             return False
@@ -115,8 +115,8 @@ class _Scanner:
         return not numbered and (self.ruled or (len(content) == 1 and len(first) > 20))
 
     def is_new_table(self, row: int) -> bool:
-        labels = list_labels(self.grid, row)
-        return len(labels) == len(self.grid.list_texts(row)) > 1 and count_known(self.grid, row, None) >= max(
+        labels = list_heading_candidates(self.grid, row)
+        return len(labels) == len(self.grid.list_texts(row)) > 1 and count_known_headings(self.grid, row, None) >= max(
             3, len(labels) / 2
         )
 
@@ -131,7 +131,7 @@ class _Scanner:
                 body.repeated_heads += range(row, row + height)
             elif self.is_total(row, content):
                 body.totals.append(row)
-                partial = any("小计" in squeeze(str(one)) for one in content.values())
+                partial = any("小计" in remove_spaces_nfkc(str(one)) for one in content.values())
                 if (self.started or body.free) and not partial and not self.table_continues_below(row):
                     return row + 1
             elif not (self.classify_filled_row(row, content) if content else self.classify_empty_row(row)):
@@ -147,16 +147,16 @@ class _Scanner:
             self.body.entries.append(row)
             self.started = True
             return True
-        text = squeeze(str(next(iter(content.values()))))
+        text = remove_spaces_nfkc(str(next(iter(content.values()))))
         if (
             self.is_banner(row, content)
             and len(text) <= 20
-            and not _CLOSING.match(text)
+            and not _FOOTER_TEXT.match(text)
             and self.table_continues_below(row)
         ):
             self.body.sections[row] = text
             return True
-        return not self.started and (self.table_continues_below(row) or _explains_only(self.grid, row, text))
+        return not self.started and (self.table_continues_below(row) or _is_instruction_row(self.grid, row, text))
 
     def classify_empty_row(self, row: int) -> bool:
         """Classify an empty row, and return whether the table continues."""
@@ -181,11 +181,11 @@ class _Scanner:
         entries, suspects, announced = self.body.entries, [], bool(re.search("[示样范]例", notes))
         for row in entries[:MOST_EXAMPLES]:
             content = self.read_content(row)
-            texts = [squeeze(str(value)).upper() for value in self.grid.read_row(row).values()]
+            texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
             red = all(self.grid.sheet.read_style(row, column).red for column in content)
-            invented = any(_INVENTED.search(text) for text in texts)
+            invented = any(_DUMMY_VALUE.search(text) for text in texts)
             named = row == entries[0] and _FIRST_IS_EXAMPLE.search(notes) and len(entries) == 1
-            if named or any(_MARKED.fullmatch(text) for text in texts) or (red + invented + announced >= 2):
+            if named or any(_EXAMPLE_MARKER.fullmatch(text) for text in texts) or (red + invented + announced >= 2):
                 self.body.examples.append(row)
             elif red or invented:
                 suspects.append(row)
@@ -200,7 +200,9 @@ class _Scanner:
         body = self.body
         contents = Counter(tuple(self.read_content(row).items()) for row in body.entries)
         content, count = contents.most_common(1)[0] if contents else ((), 0)
-        heads = {column: squeeze(self.grid.read_text(self.heads.rows[-1], column)) for column in self.columns}
+        heads = {
+            column: remove_spaces_nfkc(self.grid.read_text(self.heads.rows[-1], column)) for column in self.columns
+        }
         naming = {column for column, head in heads.items() if re.search("姓名|身份证|编号", head)}
         same = [row for row in body.entries if tuple(self.read_content(row).items()) == content]
         repeated = count > 1 and 2 * len(content) < len(self.columns)
@@ -211,30 +213,30 @@ class _Scanner:
             body.free, body.printed = sorted([*body.free, *same]), dict(content)
             body.entries = sorted({*body.entries} - {*same})
         for column, value in self.grid.read_row(body.free[0]).items() if body.free else ():
-            if isinstance(value, str) and is_placeholder(value):
+            if isinstance(value, str) and is_placeholder_text(value):
                 body.printed[column] = value
 
 
-def _explains_only(grid: Grid, row: int, text: str) -> bool:
+def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
     """Return whether a text just below the header is an instruction for the list, not a signature line."""
     return not re.search(r"签|章|人\s*:", text) and not any(
         grid.read_row(one) for one in range(row + 1, min(grid.last, row + 50) + 1)
     )
 
 
-def read_body(
-    grid: Grid,
-    heads: Heads,
+def read_table_body(
+    grid: SheetView,
+    heads: TableHeader,
     columns: Sequence[int],
     serials: set[int],
     examples: Sequence[int] | None,
-) -> Body:
+) -> TableBody:
     """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
-    scanner = _Scanner(grid, heads, columns, serials)
+    scanner = _RowClassifier(grid, heads, columns, serials)
     body, end = scanner.body, scanner.classify_rows_from(heads.bottom + 1)
     below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
     while page := next((row for row in below if scanner.is_repeated_header(row)), 0):  # the next printed page
-        names = [row for row in below if row < page and _names_other_list(grid, row, heads)]
+        names = [row for row in below if row < page and _is_second_table_title(grid, row, heads)]
         if names:
             bands = {row: _read_band(grid, row) for row in (heads.top - 1, names[-1])}
             if not all(bands.values()):
@@ -258,14 +260,14 @@ def read_body(
     return body
 
 
-def _read_band(grid: Grid, row: int) -> str:
+def _read_band(grid: SheetView, row: int) -> str:
     """Return the text of a row that only names an age band or a grid. The title of a form is none."""
-    texts = [squeeze(text) for text in grid.list_texts(row).values()]
+    texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
     return texts[0] if len(texts) == 1 and BAND.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0]) else ""
 
 
-def _names_other_list(grid: Grid, row: int, heads: Heads) -> bool:
+def _is_second_table_title(grid: SheetView, row: int, heads: TableHeader) -> bool:
     """Return whether a row between two tables with the same header gives the second its own title."""
-    texts = [squeeze(text) for text in grid.list_texts(row).values()]
-    above = {squeeze(text) for one in range(1, heads.top) for text in grid.list_texts(one).values()}
+    texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
+    above = {remove_spaces_nfkc(text) for one in range(1, heads.top) for text in grid.list_texts(one).values()}
     return len(texts) == 1 and texts[0] not in above and len(texts[0]) <= 20 and not re.search("[续页。]|:", texts[0])

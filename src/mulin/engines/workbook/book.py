@@ -11,20 +11,27 @@ from typing import NamedTuple
 
 from lxml import etree
 
-from mulin.engines.workbook.calculation import list_cells, store_results
-from mulin.engines.workbook.insertion import EXCEL_2006, insert_rows
-from mulin.engines.workbook.package import GAP, MAIN, RELATIONSHIP_ID, BadWorkbookError, Element, Package
+from mulin.engines.workbook.calculation import iter_stored_cells, recompute_all_formulas
+from mulin.engines.workbook.insertion import EXCEL_2006, apply_row_insertion
+from mulin.engines.workbook.package import (
+    ADDED_ROWS_MARKER,
+    MAIN,
+    RELATIONSHIP_ID,
+    BadWorkbookError,
+    Element,
+    OfficePackage,
+)
 from mulin.engines.workbook.references import (
     LAST_ROW,
     REFERENCE,
     Area,
-    Insertion,
+    RowInsertion,
     name_cell,
     parse_area,
-    unquote_sheet,
+    unquote_sheet_name,
 )
-from mulin.engines.workbook.sheet import CellRefusedError, SharedParts, Sheet, read_text
-from mulin.engines.workbook.styles import Styles, is_on
+from mulin.engines.workbook.sheet import CellRefusedError, SharedParts, Sheet, read_string_element
+from mulin.engines.workbook.styles import StyleTable, read_bool_attribute
 
 BEFORE_CALCULATION = ("sheets", "functionGroups", "externalReferences", "definedNames")  # the schema's order
 EPOCHS = {False: datetime.fromisoformat("1899-12-30"), True: datetime.fromisoformat("1904-01-01")}
@@ -47,8 +54,8 @@ class Workbook:
 
     """
 
-    def __init__(self, data: bytes | Package) -> None:
-        self.package = data if isinstance(data, Package) else Package(data)
+    def __init__(self, data: bytes | OfficePackage) -> None:
+        self.package = data if isinstance(data, OfficePackage) else OfficePackage(data)
         self._part = self.package.main
         self._rules: dict[Sheet, list[tuple[Element, Area]]] = {}
         self._root = self.package.parse(self._part)
@@ -62,18 +69,20 @@ class Workbook:
     def _read_sheets(self) -> Iterator[Sheet]:
         package, related = self.package, partial(self.package.list_related, self._part)
         strings = [
-            read_text(one)
+            read_string_element(one)
             for part in related("sharedStrings").values()
             for one in package.parse(part).iterchildren("*")
         ]
         styles = next((package.parse(part) for part in related("styles").values()), etree.Element("none"))
-        shared = SharedParts(strings, Styles(styles), EPOCHS[is_on(self._root.find(f"{MAIN}workbookPr"), "date1904")])
+        shared = SharedParts(
+            strings, StyleTable(styles), EPOCHS[read_bool_attribute(self._root.find(f"{MAIN}workbookPr"), "date1904")]
+        )
         parts = related("worksheet")
         for listed in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet"):
             if part := parts.get(listed.get(RELATIONSHIP_ID)):
                 hidden = listed.get("state", "visible") != "visible"
                 sheet = Sheet(listed.get("name"), part, package.parse(part), shared, hidden=hidden)
-                _check_values(sheet)
+                _validate_sheet_values(sheet)
                 yield sheet
 
     def find_sheet(self, name: str) -> Sheet | None:
@@ -104,10 +113,10 @@ class Workbook:
             return [one.strip() for one in source[1:-1].replace('""', '"').split(",") if one.strip()]
         names = {one.get("name", "").casefold(): one.text or "" for one in self._root.iter(f"{MAIN}definedName")}
         found = re.fullmatch(REFERENCE, names.get(source.casefold(), source))
-        holder = found and (self.find_sheet(unquote_sheet(found["sheet"])) if found["sheet"] else sheet)
+        holder = found and (self.find_sheet(unquote_sheet_name(found["sheet"])) if found["sheet"] else sheet)
         if not found or not holder:
             return []
-        values = (holder.read_raw(*cell) for cell in list_cells(holder, parse_area(found["range"])))
+        values = (holder.read_raw(*cell) for cell in iter_stored_cells(holder, parse_area(found["range"])))
         return [f"{one:f}" if isinstance(one, Decimal) else str(one) for one in values if one not in {None, ""}]
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
@@ -125,13 +134,13 @@ class Workbook:
             raise CellRefusedError("locked" if sheet.protected else "too-long", name_cell(after + 1, 1))
         self._rules.clear()
         try:
-            insert_rows(self.package, self._root, self.sheets, sheet, Insertion(sheet.name, after, count))
+            apply_row_insertion(self.package, self._root, self.sheets, sheet, RowInsertion(sheet.name, after, count))
         except ValueError as error:
             raise BadWorkbookError("not-xlsx") from error
 
     def save(self) -> Saved:
         """Return the workbook as a file, with its formulas recomputed."""
-        uncomputed = store_results(self.sheets)
+        uncomputed = recompute_all_formulas(self.sheets)
         self.package.remove_related(self._part, "calcChain")  # Excel repairs a file whose chain is out of date
         settings = self._root.find(f"{MAIN}calcPr")
         if settings is None:
@@ -144,7 +153,7 @@ class Workbook:
         self._blank_unused_strings()
         copies = {sheet.part: sheet.copies for sheet in self.sheets if sheet.copies}
         for one in copies.values():
-            one.model.addnext(etree.PI(GAP))
+            one.model.addnext(etree.PI(ADDED_ROWS_MARKER))
         data = self.package.save({part: one.serialize() for part, one in copies.items()})
         for one in copies.values():
             one.model.getparent().remove(one.model.getnext())
@@ -163,7 +172,7 @@ class Workbook:
                     string[:] = [etree.Element(f"{MAIN}t")]
 
 
-def _check_values(sheet: Sheet) -> None:
+def _validate_sheet_values(sheet: Sheet) -> None:
     """Read every value and format once, so that a damaged file is refused when it is opened."""
     try:
         for row, cells in sheet.cells.items():

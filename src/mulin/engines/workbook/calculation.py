@@ -6,17 +6,17 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from decimal import Decimal
 
-from mulin.engines.workbook.copies import Raw
+from mulin.engines.workbook.copies import RawValue
 from mulin.engines.workbook.formulas import NoResultError, compile_formula
 from mulin.engines.workbook.package import Element
 from mulin.engines.workbook.references import Area, name_cell
-from mulin.engines.workbook.sheet import Sheet, clear_cell, store_result
+from mulin.engines.workbook.sheet import Sheet, clear_cell, store_cell_value
 
 MOST_CELLS_READ = 5_000_000  # by all formulas together; a running total in every row reads the square of the rows
 Result = str | Decimal | bool
 
 
-def list_cells(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
+def iter_stored_cells(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
     """Yield the cells of an area that exist in the file, without walking a whole empty column."""
     copied, columns = (sheet.copies.values, sheet.copies.styles) if sheet.copies else ({}, {})
     small = area.bottom - area.top < len(sheet.cells) + len(copied)
@@ -41,14 +41,14 @@ class _Calculation:
                     self.formulas[row, column] = (formula, copies.after)
         self.formulas.update({key: (formula, key[0]) for key, formula in self.listed.items()})
         self.compiled: dict[Element, Callable[[int], Result] | None] = {}
-        self.results: dict[tuple[int, int], Raw] = {}
+        self.results: dict[tuple[int, int], RawValue] = {}
 
     def get_sheet_calculation(self, sheet: str) -> _Calculation:
         if sheet.casefold() not in self.others:
             raise NoResultError
         return self.others[sheet.casefold()]
 
-    def read_one(self, sheet: str, row: int, column: int) -> Raw:
+    def read_one(self, sheet: str, row: int, column: int) -> RawValue:
         holder = self.get_sheet_calculation(sheet) if sheet else self
         return (
             holder.compute_cell((row, column))
@@ -56,9 +56,9 @@ class _Calculation:
             else holder.sheet.read_raw(row, column)
         )
 
-    def read_all(self, sheet: str, area: Area) -> Iterator[Raw]:
+    def read_all(self, sheet: str, area: Area) -> Iterator[RawValue]:
         holder = self.get_sheet_calculation(sheet) if sheet else self
-        for row, column in list_cells(holder.sheet, area):
+        for row, column in iter_stored_cells(holder.sheet, area):
             self.budget[0] -= 1
             if self.budget[0] < 0:
                 raise NoResultError
@@ -85,14 +85,14 @@ class _Calculation:
             if key in self.listed:
                 clear_cell(cell := self.listed[key].getparent())
                 if result is not None:
-                    store_result(cell, result)
+                    store_cell_value(cell, result)
             elif self.sheet.copies:
                 self.sheet.copies.values[key[0]][key[1]] = result
             if result is None:
                 yield f"{self.sheet.name}!{name_cell(*key)}"
 
 
-def store_results(sheets: list[Sheet]) -> list[str]:
+def recompute_all_formulas(sheets: list[Sheet]) -> list[str]:
     """Replace every stored formula result, which may be stale, and return the cells left without one."""
     calculations: dict[str, _Calculation] = {}
     budget = [MOST_CELLS_READ]

@@ -8,25 +8,25 @@ from dataclasses import replace
 from datetime import date
 
 from mulin.engines.workbook import hints
-from mulin.engines.workbook.body import Body
+from mulin.engines.workbook.body import TableBody
 from mulin.engines.workbook.book import Workbook
-from mulin.engines.workbook.grid import Grid
-from mulin.engines.workbook.heads import Heads
+from mulin.engines.workbook.grid import SheetView
+from mulin.engines.workbook.heads import TableHeader
 from mulin.engines.workbook.layout import Column
 from mulin.engines.workbook.package import MAIN
 from mulin.engines.workbook.references import name_cell
-from mulin.engines.workbook.sheet import read_text
-from mulin.engines.workbook.slots import find_slots
+from mulin.engines.workbook.sheet import read_string_element
+from mulin.engines.workbook.slots import find_text_slots
 
 _SERIAL = re.compile(r"序号?|顺序号|行号|NO\.?", re.IGNORECASE)
 _SIGNED = re.compile(r"签字|签名|签章|盖章|手印|捺印|照片|签收$")
 _REQUIRED = re.compile(r"(?<![非不])必填|必须填|不能为空|不得为空")
-_SHOWS_HOW = re.compile(r"写成|格式|形式|样式|如|填写为|填为|填成|按|位")
-_ANY_DAY = re.compile(r"(?:^|[\d.、:,]|所有|各)(?:日期|时间)(?:格式|一律|统一|均|请|按|填)")
-SAMPLED = 50  # entries that are looked at
+_FORMAT_INSTRUCTION = re.compile(r"写成|格式|形式|样式|如|填写为|填为|填成|按|位")
+_GENERAL_DATE_RULE = re.compile(r"(?:^|[\d.、:,]|所有|各)(?:日期|时间)(?:格式|一律|统一|均|请|按|填)")
+SAMPLED_ROWS = 50  # entries that are looked at
 
 
-def _read_head(grid: Grid, heads: Heads, row: int, column: int) -> str:
+def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
     """Return the header above a column; one centred over several columns without a merge is in the first."""
     if (text := grid.read_text(row, column)) or row == heads.rows[-1]:
         return text
@@ -39,14 +39,14 @@ def _read_head(grid: Grid, heads: Heads, row: int, column: int) -> str:
     return ""
 
 
-def name_columns(grid: Grid, heads: Heads) -> list[Column]:
+def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Column]:
     """Build a table's columns from its header rows; a header merged over several columns yields only the first."""
     columns = []
     for number in range(heads.left, heads.right + 1):
         lowest = next((row for row in reversed(heads.rows) if grid.read_text(row, number)), 0)
         if (lowest and grid.find_area(lowest, number).left < number) or (not lowest and number > heads.left):
             continue
-        texts = list(dict.fromkeys(filter(None, (_read_head(grid, heads, row, number) for row in heads.rows))))
+        texts = list(dict.fromkeys(filter(None, (_read_header_text(grid, heads, row, number) for row in heads.rows))))
         parts = [hints.split_heading(text) for text in texts]
         asides = [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
         names = tuple(name for name, _, _ in parts if not re.fullmatch(r"\(.*\)", name) or len(parts) == 1)
@@ -67,24 +67,28 @@ def name_columns(grid: Grid, heads: Heads) -> list[Column]:
     return columns
 
 
-def _read_comments(book: Workbook, grid: Grid) -> dict[str, str]:
+def _read_comments(book: Workbook, grid: SheetView) -> dict[str, str]:
     parts = book.package.list_related(grid.sheet.part, "comments").values()
-    return {one.get("ref"): read_text(one) for part in parts for one in book.package.parse(part).iter(f"{MAIN}comment")}
+    return {
+        one.get("ref"): read_string_element(one)
+        for part in parts
+        for one in book.package.parse(part).iter(f"{MAIN}comment")
+    }
 
 
-def _read_code_lists(book: Workbook, grid: Grid) -> dict[str, tuple[str, ...]]:
+def _read_code_lists(book: Workbook, grid: SheetView) -> dict[str, tuple[str, ...]]:
     """Return the code lists on a workbook's dictionary sheets, keyed by the heading above each."""
     lists = {}
     for sheet in book.sheets:
         if sheet is not grid.sheet and re.search("字典|代码|编码|选项|码表|数据源", sheet.name):
-            other = Grid(sheet)
+            other = SheetView(sheet)
             for column, head in other.read_row(1).items():
                 entries = (other.read_text(row, column).strip() for row in range(2, min(other.last, 500) + 1))
                 lists[hints.split_heading(str(head))[0]] = tuple(dict.fromkeys(filter(None, entries)))
     return lists
 
 
-def _pick_sentences(column: Column, others: Sequence[Column], sentences: Sequence[str]) -> list[str]:
+def _find_notes_about_column(column: Column, others: Sequence[Column], sentences: Sequence[str]) -> list[str]:
     """Return the parts of the notes about a column: from its heading up to the next clause about another."""
     picked = []
     names = [re.escape(one.heading) for one in others if len(one.heading) > 1 and one.heading not in column.heading]
@@ -96,27 +100,30 @@ def _pick_sentences(column: Column, others: Sequence[Column], sentences: Sequenc
     return picked
 
 
-class _Describer:
-    def __init__(self, book: Workbook, grid: Grid, heads: Heads, body: Body, notes: Sequence[str]) -> None:
+class _ColumnDescriber:
+    def __init__(
+        self, book: Workbook, grid: SheetView, heads: TableHeader, body: TableBody, notes: Sequence[str]
+    ) -> None:
         self.book, self.grid, self.heads, self.body = book, grid, heads, body
         self.comments, self.code_lists = _read_comments(book, grid), _read_code_lists(book, grid)
         self.sentences = hints.split_sentences(notes)
-        self.rows = [*body.entries[:SAMPLED], *body.free[:1]] or [max([heads.bottom, *body.examples]) + 1]
+        self.rows = [*body.entries[:SAMPLED_ROWS], *body.free[:1]] or [max([heads.bottom, *body.examples]) + 1]
         if not body.entries and not body.free and not body.open_ended and body.examples:
             self.rows = body.examples[-1:]
 
     def find_date_pattern(self, column: Column, said: Sequence[str]) -> str:
         if not hints.DATE_HEADING.search("".join(column.heads)):
             return ""
-        general = [one for one in self.sentences if _ANY_DAY.search(one)]
-        told = [one[found.start() :] for one in (*said, *general) if (found := _SHOWS_HOW.search(one))]
-        told = [one for one in told if not hints.find_counting_day([one])]
+        general = [one for one in self.sentences if _GENERAL_DATE_RULE.search(one)]
+        told = [one[found.start() :] for one in (*said, *general) if (found := _FORMAT_INSTRUCTION.search(one))]
+        told = [one for one in told if not hints.find_reference_date([one])]
         samples = [
-            self.grid.read_row(row).get(column.number) for row in (*self.body.examples, *self.body.entries[:SAMPLED])
+            self.grid.read_row(row).get(column.number)
+            for row in (*self.body.examples, *self.body.entries[:SAMPLED_ROWS])
         ]
         typed = [str(one) for one in samples if one is not None and not isinstance(one, date)]
         typed.sort(key=lambda one: not re.search(r"\D(?:0\d|\d)(?:\D|$)", one))  # 1940.03 says more than 1940.10
-        pattern = next(filter(None, map(hints.read_date_pattern, [column.hint, *told, *typed])), "")
+        pattern = next(filter(None, map(hints.infer_date_pattern, [column.hint, *told, *typed])), "")
         if column.date_format:
             return pattern if pattern.isalpha() else ""
         return pattern or ("YYYY年MM月" if column.heading.endswith("年月") else "")
@@ -127,10 +134,10 @@ class _Describer:
         comments = [self.comments.get(name_cell(head, number), "") for head in self.heads.rows]
         texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
         hint = " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
-        plain, said = ";".join(hints.split_sentences([hint])), _pick_sentences(column, others, self.sentences)
+        plain, said = ";".join(hints.split_sentences([hint])), _find_notes_about_column(column, others, self.sentences)
         example = next((grid.read_row(one).get(number) for one in self.body.examples), None)
         printed = self.body.printed.get(number)
-        boxes = [word for slot in find_slots(str(printed or "")) for word, _ in slot.boxes]
+        boxes = [word for slot in find_text_slots(str(printed or "")) for word, _ in slot.boxes]
         listed = (
             boxes
             or self.book.list_choices(grid.sheet, row, number)
@@ -138,13 +145,13 @@ class _Describer:
         )
         choices, codes = (tuple(listed or self.code_lists.get(column.heading, ())), {})
         spoken = [
-            hints.read_choices(one)
+            hints.parse_hint_choices(one)
             for one in (plain, *(one for one in said if re.match('[”"]?栏?(?::|请?填|请?选)', one)))
         ]
         for words, coded in spoken:
             if words and (not choices or {*coded.values()} == {*choices}):
                 choices, codes = words, coded
-        limits = [hints.read_limit(one) for one in (hint, *said)]
+        limits = [hints.parse_length_limit(one) for one in (hint, *said)]
         for rule in rules:
             most = rule.findtext("{*}formula2") or rule.findtext("{*}formula1") or ""
             if (
@@ -156,7 +163,7 @@ class _Describer:
         column = replace(
             column,
             hint=hint,
-            required=column.required or bool(_REQUIRED.search(hint)) or any(map(_is_demanded, said)),
+            required=column.required or bool(_REQUIRED.search(hint)) or any(map(_says_required, said)),
             choices=choices,
             codes=codes,
             formula=all(grid.sheet.has_formula(one, number) for one in (self.body.free[:1] or self.rows)),
@@ -171,13 +178,19 @@ class _Describer:
         return replace(column, date_pattern=self.find_date_pattern(column, said))
 
 
-def _is_demanded(said: str) -> bool:
+def _says_required(said: str) -> bool:
     return bool(_REQUIRED.search(re.split("[,;]", said)[0]))
 
 
 def describe_columns(
-    book: Workbook, grid: Grid, heads: Heads, body: Body, *, columns: Sequence[Column], notes: Sequence[str]
+    book: Workbook,
+    grid: SheetView,
+    heads: TableHeader,
+    body: TableBody,
+    *,
+    columns: Sequence[Column],
+    notes: Sequence[str],
 ) -> tuple[Column, ...]:
     """Complete the columns with the hints, choices, limits and date patterns that the form gives."""
-    describer = _Describer(book, grid, heads, body, notes)
+    describer = _ColumnDescriber(book, grid, heads, body, notes)
     return tuple(describer.describe_column(column, columns) for column in columns)

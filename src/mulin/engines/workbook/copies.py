@@ -8,39 +8,39 @@ from decimal import Decimal
 from xml.sax.saxutils import escape, quoteattr
 
 from mulin.engines.workbook.package import Element
-from mulin.engines.workbook.references import copy_formula, name_column, prepare_copies
+from mulin.engines.workbook.references import build_formula_copier, copy_formula, format_column_letters
 
-Raw = str | Decimal | bool | None
+RawValue = str | Decimal | bool | None
 NOT_XML = re.compile("[\x00-\x08\x0b-\x1f\ud800-\udfff\ufffe\uffff]")
 ESCAPE = re.compile(r"_x([0-9A-Fa-f]{4})_")  # how the format spells a character, so a text like it must be escaped
 _SPECIAL = re.compile("[\x00-\x1f &<>_\ud800-\udfff\ufffe\uffff]")
 
 
-def encode_text(text: str) -> str:
+def escape_cell_text(text: str) -> str:
     """Escape a text for storing in an XLSX cell, dropping characters that XML forbids."""
     return ESCAPE.sub(r"_x005F\g<0>", NOT_XML.sub("", text))
 
 
-def decode_text(text: str) -> str:
+def unescape_cell_text(text: str) -> str:
     """Decode the `_xHHHH_` escapes in an XLSX cell's stored text."""
     return ESCAPE.sub(lambda found: chr(int(found[1], 16)), text) if "_x" in text else text
 
 
-def spell_result(value: str | Decimal | bool) -> tuple[str, str]:  # noqa: FBT001 - a cell's value, not a switch
+def serialize_cell_value(value: str | Decimal | bool) -> tuple[str, str]:  # noqa: FBT001 - a cell's value, not a switch
     """Return the XLSX cell type and stored text of a number, a boolean or a formula's text result."""
     if isinstance(value, Decimal):
         return "", f"{value:f}"
     return ("b", str(int(value))) if isinstance(value, bool) else ("str", NOT_XML.sub("", value))
 
 
-class Copies:
+class CopiedRows:
     """Copies of a model row, placed directly below it, with its formats and formulas."""
 
     def __init__(self, model: Element, count: int, styles: dict[int, int], formulas: dict[int, Element]) -> None:
         self.model, self.after = model, int(model.get("r"))
         self.first, self.last = self.after + 1, self.after + count
         self.styles, self.formulas = styles, formulas
-        self.values: dict[int, dict[int, Raw]] = {row: {} for row in range(self.first, self.last + 1)}
+        self.values: dict[int, dict[int, RawValue]] = {row: {} for row in range(self.first, self.last + 1)}
         self.restyled: dict[int, dict[int, int]] = {}
         self.heights: dict[int, str] = {}
         self.attributes = {
@@ -61,14 +61,16 @@ class Copies:
         return re.sub(r"<(/?)", rf"<\1{self.model.prefix}:", text) if self.model.prefix else text
 
     def _serialize_rows(self) -> Iterator[str]:
-        formulas = {column: prepare_copies(one.text or "") for column, one in self.formulas.items()}
-        plain = [(column, name_column(column), f'" s="{style}"') for column, style in sorted(self.styles.items())]
+        formulas = {column: build_formula_copier(one.text or "") for column, one in self.formulas.items()}
+        plain = [
+            (column, format_column_letters(column), f'" s="{style}"') for column, style in sorted(self.styles.items())
+        ]
         opening, is_special = self._format_row_attributes(0), _SPECIAL.search
         for row, values in self.values.items():
             number, columns = str(row), plain
             if row in self.restyled:
                 styles = sorted((self.styles | self.restyled[row]).items())
-                columns = [(column, name_column(column), f'" s="{style}"') for column, style in styles]
+                columns = [(column, format_column_letters(column), f'" s="{style}"') for column, style in styles]
             yield f'<row r="{number}"{self._format_row_attributes(row) if row in self.heights else opening}>'
             for column, letter, style in columns:
                 value = values.get(column)
@@ -80,7 +82,7 @@ class Copies:
                 elif not isinstance(value, str):
                     yield f'<c r="{letter}{number}{style}{_serialize_result(value, "")}</c>'
                 elif is_special(value):
-                    text = f'<t xml:space="preserve">{escape(encode_text(value))}</t>'
+                    text = f'<t xml:space="preserve">{escape(escape_cell_text(value))}</t>'
                     yield f'<c r="{letter}{number}{style} t="inlineStr"><is>{text}</is></c>'
                 else:
                     yield f'<c r="{letter}{number}{style} t="inlineStr"><is><t>{value}</t></is></c>'
@@ -92,8 +94,8 @@ class Copies:
         return f"<f>{escape(text)}</f>"
 
 
-def _serialize_result(value: Raw, formula: str) -> str:
+def _serialize_result(value: RawValue, formula: str) -> str:
     if value is None:
         return f">{formula}"
-    kind, text = spell_result(value)
+    kind, text = serialize_cell_value(value)
     return f' t="{kind}">{formula}<v>{escape(text)}</v>' if kind else f">{formula}<v>{text}</v>"

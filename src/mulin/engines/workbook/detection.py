@@ -7,17 +7,24 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from mulin.engines.workbook import hints, parts
-from mulin.engines.workbook.body import Body, is_waiting, read_body
+from mulin.engines.workbook.body import TableBody, is_placeholder_value, read_table_body
 from mulin.engines.workbook.book import Workbook
-from mulin.engines.workbook.columns import describe_columns, name_columns
-from mulin.engines.workbook.grid import Grid, is_data
-from mulin.engines.workbook.heads import DEEPEST, UNIT, Heads, Knows, describe_heads, find_heads
-from mulin.engines.workbook.labels import Field, Place, find_places
-from mulin.engines.workbook.layout import Column, Document, Doubt, Kind, Layout, Row
-from mulin.engines.workbook.package import BadWorkbookError, Package
+from mulin.engines.workbook.columns import build_columns_from_headers, describe_columns
+from mulin.engines.workbook.grid import SheetView, looks_like_data
+from mulin.engines.workbook.heads import (
+    MAX_HEADER_ROW,
+    UNIT,
+    HeadingPredicate,
+    TableHeader,
+    build_table_header,
+    find_table_header,
+)
+from mulin.engines.workbook.labels import BlankLocation, FormCell, find_form_blanks
+from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Row, TableKind
+from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
 from mulin.engines.workbook.word import W, WordFile
 
-_ASIDE = re.compile(r"说明|须知|字典|代码|编码|选项|码表|数据源|[示样范]例|样表|封面|目录")
+_AUXILIARY_SHEET_NAME = re.compile(r"说明|须知|字典|代码|编码|选项|码表|数据源|[示样范]例|样表|封面|目录")
 _IDENTIFYING = re.compile(r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$")
 _STAFF = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表]|书记|主任")
 _PERSONAL = re.compile(r"姓名|性别|民族|出生.*|身份证.*|.*住址")
@@ -27,11 +34,11 @@ _NUMBERED = {
     "楼栋": "{}幢",
     "年龄": "{}岁",
 }  # rows that are named by a number
-_AMONG = re.compile(r"^其中\s*:?")
+_SUBTOTAL_PREFIX = re.compile(r"^其中\s*:?")
 LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 
-def _find_title(fields: Sequence[Field]) -> str:
+def _find_title(fields: Sequence[FormCell]) -> str:
     texts = [" ".join(one.text.split()) for one in fields if not one.framed or one is fields[0]]
     texts = [re.sub(r"^附[件表]?\s*[\d一二三四五六七八九十-]*\s*[:：]?\s*", "", text) for text in texts]
     named = [text for text in texts if text and len(text) <= 60 and not re.search("[:：。]", text)]
@@ -39,20 +46,20 @@ def _find_title(fields: Sequence[Field]) -> str:
     return re.sub(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])", "", title)
 
 
-def _make_document(fields: Sequence[Field], sheet: str = "") -> Document:
-    blanks, title = tuple(place.blank for place in find_places(fields)), _find_title(fields)
+def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Document:
+    blanks, title = tuple(place.blank for place in find_form_blanks(fields)), _find_title(fields)
     notes = tuple(one.text.strip() for one in fields if "。" in one.text)
-    return Document(title, blanks, notes, hints.find_counting_day(notes), sheet)
+    return Document(title, blanks, notes, hints.find_reference_date(notes), sheet)
 
 
-def list_document_fields(grid: Grid) -> list[Field]:
+def list_document_fields(grid: SheetView) -> list[FormCell]:
     """Return the cells of a sheet that is a form for one person rather than a table."""
     return grid.list_fields(range(1, min(grid.last, LONGEST_DOCUMENT) + 1))
 
 
-def _is_for_one_person(grid: Grid, heads: Heads | None) -> bool:
+def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     """Return whether a sheet is a form for one person: labels such as 姓名, each beside an empty cell."""
-    places = find_places(grid.list_fields(range(1, min(grid.last, DEEPEST) + 1)))
+    places = find_form_blanks(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
     own = [one for one in places if not one.blank.line and one.fields[0].framed and len(one.blank.heads) == 1]
     personal = [one.fields[0].area for one in own if _PERSONAL.fullmatch(one.blank.heading)]
     if heads is None:
@@ -64,24 +71,24 @@ def _is_for_one_person(grid: Grid, heads: Heads | None) -> bool:
     return len({area.top for area in beside}) > 1 and beside[0].top <= heads.bottom + 1
 
 
-def list_places_around(grid: Grid, layout: Layout) -> list[Place]:
+def list_blanks_around_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
     """Return the blanks to fill in above and below a table."""
-    return find_places(grid.list_fields(_list_rows_around(grid, layout)))
+    return find_form_blanks(grid.list_fields(_list_rows_outside_table(grid, layout)))
 
 
-def _list_rows_around(grid: Grid, layout: Layout) -> list[int]:
+def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
     inside = {*layout.free_rows, *layout.example_rows, *(row.number for row in (*layout.rows, *layout.total_rows))}
     top, bottom = layout.head_rows
     rows = [row for row in sorted(grid.sheet.cells) if row not in inside and not top <= row <= bottom]
-    return [row for row in rows if grid.read_row(row)][:DEEPEST]
+    return [row for row in rows if grid.read_row(row)][:MAX_HEADER_ROW]
 
 
-def _read_row(grid: Grid, number: int, columns: Sequence[Column]) -> Row:
+def _read_row(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
     values, empty = {}, []
     for column in columns:
         area = grid.find_area(number, column.number)
         value = grid.read_row(area.top).get(area.left) if area.left == column.number else None
-        if value is not None and not is_waiting(value):
+        if value is not None and not is_placeholder_value(value):
             values[column.number] = value
         elif area[:2] == (number, column.number) and not column.reserved:
             empty.append(column.number)
@@ -89,19 +96,21 @@ def _read_row(grid: Grid, number: int, columns: Sequence[Column]) -> Row:
     return Row(number, values, tuple(taking))
 
 
-def _find_label_columns(grid: Grid, heads: Heads, body: Body, columns: Sequence[Column]) -> tuple[list[int], int]:
+def _find_label_columns(
+    grid: SheetView, heads: TableHeader, body: TableBody, columns: Sequence[Column]
+) -> tuple[list[int], int]:
     """Return the leading columns that name the rows of a count table, and the column of units."""
     labels: list[int] = []
     unit = 0
     by_number = {column.number: column for column in columns}
     for number in range(heads.left, heads.right + 1):
         column = by_number.get(number)
-        texts = [hints.squeeze(text) for row in body.entries if (text := grid.read_text(row, number))]
+        texts = [hints.remove_spaces_nfkc(text) for row in body.entries if (text := grid.read_text(row, number))]
         if texts and all(UNIT.fullmatch(text) for text in texts):
             unit = number
         elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF.pattern}", column.heading)):
             continue
-        elif any(not is_data(text) and re.search(r"\w", text) for text in texts) or (
+        elif any(not looks_like_data(text) and re.search(r"\w", text) for text in texts) or (
             texts and column and column.heading in _NUMBERED and not labels
         ):
             labels.append(number)
@@ -110,16 +119,18 @@ def _find_label_columns(grid: Grid, heads: Heads, body: Body, columns: Sequence[
     return labels, unit
 
 
-def _name_rows(grid: Grid, body: Body, rows: Sequence[Row], labels: Sequence[int], unit: int) -> list[Row]:
+def _label_count_rows(
+    grid: SheetView, body: TableBody, rows: Sequence[Row], labels: Sequence[int], unit: int
+) -> list[Row]:
     """Label each row of a count table; a row that is indented or says 其中 (of which) nests under the one above."""
     named: list[Row] = []
     above: list[tuple[int, tuple[str, ...]]] = []  # the rows that a further one may stand under, with their depth
     for row in rows:
         texts = list(dict.fromkeys(filter(None, (grid.read_text(row.number, column) for column in labels))))
         split = [hints.split_heading(text) for text in texts]
-        own = tuple(filter(None, (_AMONG.sub("", name) for name, _, _ in split)))
+        own = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name, _, _ in split)))
         first = next((column for column in labels if grid.read_text(row.number, column)), 0)
-        among = bool(split and _AMONG.match(split[0][0]))
+        among = bool(split and _SUBTOTAL_PREFIX.match(split[0][0]))
         spaces = len(texts[0]) - len(texts[0].lstrip()) if texts else 0
         indented = bool(first) and (spaces or grid.sheet.read_style(row.number, first).indent or first != labels[0])
         depth = 1 if among or indented else 0
@@ -128,14 +139,21 @@ def _name_rows(grid: Grid, body: Body, rows: Sequence[Row], labels: Sequence[int
         above.append((depth, heads))
         section = [text for number, text in body.sections.items() if number < row.number][-1:]
         units = [grid.read_text(row.number, unit) if unit else "", *(hint for _, hint, _ in split)]
-        measure = next((hints.squeeze(one).strip("()") for one in units if UNIT.fullmatch(hints.squeeze(one))), "")
+        measure = next(
+            (
+                hints.remove_spaces_nfkc(one).strip("()")
+                for one in units
+                if UNIT.fullmatch(hints.remove_spaces_nfkc(one))
+            ),
+            "",
+        )
         heads = (*(hints.split_heading(text)[0] for text in section), *heads)
         figures = tuple(one for one in row.open if one > max(labels))
         named.append(replace(row, heads=heads, unit=measure, label=" / ".join(texts), open=figures))
     return named
 
 
-def _open_noughts(grid: Grid, rows: list[Row], edge: int) -> list[Row]:
+def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[Row]:
     """Treat a count table's figures as empty cells if all of them are 0."""
     figures = [{c: one for c, one in row.values.items() if c > edge and not isinstance(one, str)} for row in rows]
     if any(one != 0 for found in figures for one in found.values()):
@@ -151,7 +169,7 @@ def _open_noughts(grid: Grid, rows: list[Row], edge: int) -> list[Row]:
 
 
 def _read_counts(
-    grid: Grid, body: Body, columns: Sequence[Column], labels: Sequence[int], unit: int
+    grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
     """Return the named rows, the totals and the columns of a count table. Each half has rows of its own."""
     edge = max([*labels, unit])
@@ -163,8 +181,10 @@ def _read_counts(
     rows: list[Row] = []
     for half, end in zip(halves, ends, strict=True):
         span = range(max(labels) + half + 1 if half else 1, end)
-        own = _open_noughts(grid, [parts.cut_row(_read_row(grid, one, columns), span) for one in numbers], max(labels))
-        named = _name_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
+        own = _treat_zeros_as_empty(
+            grid, [parts.cut_row(_read_row(grid, one, columns), span) for one in numbers], max(labels)
+        )
+        named = _label_count_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
         rows += [one for one in named if len(halves) == 1 or grid.read_text(one.number, labels[0] + half)]
     if numbering:
         rows = [replace(one, heads=tuple(numbering.format(x) if x.isdigit() else x for x in one.heads)) for one in rows]
@@ -174,12 +194,16 @@ def _read_counts(
     return rows, totals, [column for column in columns if column.number not in further]
 
 
-def _read_table(book: Workbook, grid: Grid, heads: Heads, examples: Sequence[int] | None, kind: Kind | None) -> Layout:
-    named = name_columns(grid, heads)
+def _read_table(
+    book: Workbook, grid: SheetView, heads: TableHeader, examples: Sequence[int] | None, kind: TableKind | None
+) -> Layout:
+    named = build_columns_from_headers(grid, heads)
     if not named:
         raise BadWorkbookError("no-table")
     bare, lists = parts.split_lists(named)
-    body = read_body(grid, heads, [one.number for one in bare], {one.number for one in bare if one.serial}, examples)
+    body = read_table_body(
+        grid, heads, [one.number for one in bare], {one.number for one in bare if one.serial}, examples
+    )
     named, lists = (named, ()) if body.entries else (bare, lists)
     rows = [_read_row(grid, number, named) for number in body.entries]
     totals = [_read_row(grid, number, named) for number in body.totals]
@@ -194,7 +218,7 @@ def _read_table(book: Workbook, grid: Grid, heads: Heads, examples: Sequence[int
         kind = "rows"
     else:
         kind, (rows, totals, named) = "counts", _read_counts(grid, body, named, labels, unit)
-    doubts: dict[Doubt, bool] = {
+    doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
         "example": body.unsure_example,
         "second-table": body.second_table,
@@ -215,10 +239,14 @@ def _read_table(book: Workbook, grid: Grid, heads: Heads, examples: Sequence[int
         parts=() if kind == "counts" else lists or parts.find_sections(body),
         doubts=tuple(doubt for doubt, holds in doubts.items() if holds),
     )
-    around = grid.list_fields(_list_rows_around(grid, layout))
+    around = grid.list_fields(_list_rows_outside_table(grid, layout))
     title = _find_title([one for one in around if one.area.top < heads.top])
     texts = [one.text.strip() for one in around if one.area.top not in body.repeated_heads]
-    notes = tuple(dict.fromkeys(text for text in texts if text and hints.squeeze(text) != hints.squeeze(title)))
+    notes = tuple(
+        dict.fromkeys(
+            text for text in texts if text and hints.remove_spaces_nfkc(text) != hints.remove_spaces_nfkc(title)
+        )
+    )
     told = [*notes, *_read_instructions(book, grid)]
     columns = describe_columns(book, grid, heads, body, columns=named[: len(named) // len(layout.panels)], notes=told)
     return replace(
@@ -228,42 +256,44 @@ def _read_table(book: Workbook, grid: Grid, heads: Heads, examples: Sequence[int
         notes=notes,
         blanks=tuple(
             replace(one.blank, reserved=True) if grid.is_locked(*one.fields[0].area[:2]) else one.blank
-            for one in find_places(around)
+            for one in find_form_blanks(around)
         ),
-        day=hints.find_counting_day([*told, title, *(column.label for column in columns)]),
-        nothing=hints.find_sign_for_nothing(told),
+        day=hints.find_reference_date([*told, title, *(column.label for column in columns)]),
+        nothing=hints.find_no_value_marker(told),
     )
 
 
-def _read_instructions(book: Workbook, grid: Grid) -> list[str]:
+def _read_instructions(book: Workbook, grid: SheetView) -> list[str]:
     """Return the rows of the workbook's instruction sheets, each joined into one text."""
-    others = [Grid(sheet) for sheet in book.sheets if sheet is not grid.sheet and re.search("说明|须知", sheet.name)]
+    others = [
+        SheetView(sheet) for sheet in book.sheets if sheet is not grid.sheet and re.search("说明|须知", sheet.name)
+    ]
     return ["：".join(one.list_texts(row).values()) for one in others for row in range(1, min(one.last, 100) + 1)]
 
 
-def read_sheet(
+def detect_sheet_layout(
     book: Workbook,
     sheet: str | None = None,
     *,
     head_rows: tuple[int, int] | None = None,
     example_rows: Sequence[int] | None = None,
-    kind: Kind | None = None,
-    knows: Knows | None = None,
+    kind: TableKind | None = None,
+    knows: HeadingPredicate | None = None,
 ) -> Layout | Document:
     """Detect the table or single-person form in a workbook; `read_form` explains the arguments."""
-    grids = [Grid(one) for one in book.sheets if (one.name == sheet if sheet else not one.hidden)]
-    found = [(grid, find_heads(grid, knows)) for grid in grids]
-    found = [(grid, heads) for grid, heads in found if heads or head_rows or _is_for_one_person(grid, None)]
-    found = [one for one in found if not _ASIDE.search(one[0].sheet.name)] or found
+    grids = [SheetView(one) for one in book.sheets if (one.name == sheet if sheet else not one.hidden)]
+    found = [(grid, find_table_header(grid, knows)) for grid in grids]
+    found = [(grid, heads) for grid, heads in found if heads or head_rows or _is_single_person_form(grid, None)]
+    found = [one for one in found if not _AUXILIARY_SHEET_NAME.search(one[0].sheet.name)] or found
     if not found:
         raise BadWorkbookError("no-table")
     grid, heads = next((one for one in found if one[1] and one[1].sure), found[0])
     if head_rows:
         if not 1 <= head_rows[0] <= head_rows[1] <= grid.last:
             raise BadWorkbookError("no-table")
-        heads = describe_heads(grid, *head_rows)
-    elif heads is None or (kind is None and _is_for_one_person(grid, heads)):
-        return _make_document(list_document_fields(grid), grid.sheet.name)
+        heads = build_table_header(grid, *head_rows)
+    elif heads is None or (kind is None and _is_single_person_form(grid, heads)):
+        return _build_single_person_form(list_document_fields(grid), grid.sheet.name)
     layout = _read_table(book, grid, heads, example_rows, kind)
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(found) > 1 else layout
 
@@ -274,8 +304,8 @@ def read_form(
     sheet: str | None = None,
     head_rows: tuple[int, int] | None = None,
     example_rows: Sequence[int] | None = None,
-    kind: Kind | None = None,
-    knows: Knows | None = None,
+    kind: TableKind | None = None,
+    knows: HeadingPredicate | None = None,
 ) -> Layout | Document:
     """Detect the table in an XLSX file, or the blanks of an XLSX or DOCX form for one person.
 
@@ -294,15 +324,15 @@ def read_form(
         If the file is of another kind, damaged or encrypted, holds macros, or has nothing to fill.
 
     """
-    package = Package(data)
+    package = OfficePackage(data)
     if package.parse(package.main).tag == f"{W}document":
-        document = _make_document(WordFile(package).fields)
+        document = _build_single_person_form(WordFile(package).fields)
         if not document.blanks:
             raise BadWorkbookError("no-table")
         return document
     book = Workbook(package)
     try:
-        return read_sheet(book, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
+        return detect_sheet_layout(book, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
     except BadWorkbookError:
         raise
     except ValueError as error:  # a range or a width that is none

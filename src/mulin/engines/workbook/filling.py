@@ -5,24 +5,37 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Mapping, Sequence
 
-from mulin.engines.workbook.body import is_dots, is_waiting
+from mulin.engines.workbook.body import is_dots, is_placeholder_value
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.copies import NOT_XML
-from mulin.engines.workbook.detection import list_document_fields, list_places_around, read_form, read_sheet
-from mulin.engines.workbook.labels import find_places, plan_edits
+from mulin.engines.workbook.detection import (
+    detect_sheet_layout,
+    list_blanks_around_table,
+    list_document_fields,
+    read_form,
+)
+from mulin.engines.workbook.labels import find_form_blanks, plan_blank_edits
 from mulin.engines.workbook.layout import Column, Document, Filled, Layout, Problem, ReadBackError
-from mulin.engines.workbook.package import MAIN, BadWorkbookError, Package
+from mulin.engines.workbook.package import MAIN, BadWorkbookError, OfficePackage
 from mulin.engines.workbook.references import LAST_ROW, name_cell, parse_area
 from mulin.engines.workbook.sheet import CellRefusedError, Value
-from mulin.engines.workbook.slots import Answer, apply_edits
+from mulin.engines.workbook.slots import Answer, apply_text_edits
 from mulin.engines.workbook.word import WordFile
-from mulin.engines.workbook.writer import Writer
+from mulin.engines.workbook.writer import FormWriter
 
 Values = Mapping[int, Value]
-_HOLDING_COPIES = ("pivotCache", "externalLink", "embeddings", "cellimages", "richData", "threadedComment", "charts/")
+_PARTS_WITH_DATA_COPIES = (
+    "pivotCache",
+    "externalLink",
+    "embeddings",
+    "cellimages",
+    "richData",
+    "threadedComment",
+    "charts/",
+)
 
 
-class _Copy(Writer):
+class _TableWriter(FormWriter):
     """The writer of one output file of a table form."""
 
     def __init__(self, data: bytes, layout: Layout) -> None:
@@ -42,7 +55,9 @@ class _Copy(Writer):
             for column, value in self.grid.read_row(row.number).items():
                 locked = self.grid.is_locked(row.number, column)
                 figure = column > edge and not isinstance(value, str) and column not in codes
-                if (figure or (whole and not is_waiting(value))) and (not locked or (forced and column not in codes)):
+                if (figure or (whole and not is_placeholder_value(value))) and (
+                    not locked or (forced and column not in codes)
+                ):
                     self.clear(row.number, column)
         if not counts:
             others = [number for number, column in self.columns.items() if not column.serial]
@@ -60,7 +75,7 @@ class _Copy(Writer):
 
     def is_vacant(self, row: int, column: int) -> bool:
         value = self.shown.get(row, {}).get(column)
-        return value is None or is_waiting(value)
+        return value is None or is_placeholder_value(value)
 
     def remove_examples(self) -> None:
         """Turn example rows into free rows, or clear and hide them where the numbering forbids that."""
@@ -237,8 +252,8 @@ def fill_sheet(
     added = done = 0
     # A protected form cannot grow, so the rows that do not fit go into further copies of the file.
     while not files or done < len(rows):
-        copy = _Copy(data, layout)
-        copy.fill_blanks(list_places_around(copy.grid, layout) if blanks else [], blanks or {})
+        copy = _TableWriter(data, layout)
+        copy.fill_blanks(list_blanks_around_table(copy.grid, layout) if blanks else [], blanks or {})
         if replace or (files and layout.kind == "rows"):
             copy.clear_existing_rows()
         copy.clear_placeholder_zeros()
@@ -269,13 +284,13 @@ def fill_sheet(
 
 def empty_form(data: bytes, layout: Layout) -> bytes | None:
     """Return a form without the data it came with, or None if copies of that data may remain in the file."""
-    copy = _Copy(data, layout)
+    copy = _TableWriter(data, layout)
     if not layout.rows:
-        return None if _holds_more_rows(copy.book, layout) else data
+        return None if _has_other_filled_tables(copy.book, layout) else data
     # Pivot caches, charts and embedded files can hold their own copies of the rows, which clearing cells misses.
-    if any(word in name for name in copy.book.package.parts for word in _HOLDING_COPIES):
+    if any(word in name for name in copy.book.package.parts for word in _PARTS_WITH_DATA_COPIES):
         return None
-    if _holds_more_rows(copy.book, layout):
+    if _has_other_filled_tables(copy.book, layout):
         return None
     package, entries = copy.book.package, set(copy.kept)
     comments = [package.parse(part) for part in package.list_related(copy.sheet.part, "comments").values()]
@@ -286,11 +301,11 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
     return copy.save().data
 
 
-def _holds_more_rows(book: Workbook, layout: Layout) -> bool:
+def _has_other_filled_tables(book: Workbook, layout: Layout) -> bool:
     """Return whether a second table or another sheet, even a hidden one, may name people."""
     for sheet in book.sheets:
         try:
-            other = None if sheet.name == layout.sheet else read_sheet(book, sheet.name)
+            other = None if sheet.name == layout.sheet else detect_sheet_layout(book, sheet.name)
         except BadWorkbookError:
             continue
         if isinstance(other, Layout) and other.kind == "rows":
@@ -311,19 +326,19 @@ def fill_document(data: bytes, values: Mapping[str, Answer]) -> Filled:
     if not isinstance(form, Document):
         raise BadWorkbookError("no-table")
     if form.sheet:
-        writer = Writer(data, form.sheet)
-        writer.fill_blanks(find_places(list_document_fields(writer.grid)), values)
+        writer = FormWriter(data, form.sheet)
+        writer.fill_blanks(find_form_blanks(list_document_fields(writer.grid)), values)
         saved = writer.save()
         return Filled([saved.data], writer.problems, saved.uncomputed)
-    file = WordFile(Package(data))
-    edits, problems = plan_edits(find_places(file.fields), values)
+    file = WordFile(OfficePackage(data))
+    edits, problems = plan_blank_edits(find_form_blanks(file.fields), values)
     if file.protected:
         return Filled([data], [Problem("locked", key, 0, None, str(one)) for key, one in values.items() if one])
-    meant = {key: apply_edits(passage.plain, edits.get(key, [])) for key, passage in file.passages.items()}
+    meant = {key: apply_text_edits(passage.plain, edits.get(key, [])) for key, passage in file.passages.items()}
     for key, changes in edits.items():
         file.passages[key].edit(changes)
     filled = file.package.save()
-    again = WordFile(Package(filled)).passages
+    again = WordFile(OfficePackage(filled)).passages
     for key, text in meant.items():
         if key not in again or again[key].plain.split() != NOT_XML.sub("", text).split():
             raise ReadBackError(key)

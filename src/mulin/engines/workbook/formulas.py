@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator
 from decimal import ROUND_HALF_UP, Decimal
 from typing import Any, NamedTuple, Protocol
 
-from mulin.engines.workbook.copies import Raw
-from mulin.engines.workbook.references import REFERENCE, Area, find_moving_ends, parse_area, unquote_sheet
+from mulin.engines.workbook.copies import RawValue
+from mulin.engines.workbook.references import REFERENCE, Area, find_relative_range_ends, parse_area, unquote_sheet_name
 
 _TOKEN = re.compile(
     rf'\s*(?:(?P<text>"(?:[^"]|"")*")|(?P<reference>{REFERENCE})|(?P<number>\d+(?:\.\d+)?)'
@@ -30,14 +30,14 @@ COMPARISONS = {
 }
 ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul, "/": operator.truediv}
 PRECEDENCE = {**dict.fromkeys(COMPARISONS, 1), "&": 2, "+": 3, "-": 3, "*": 4, "/": 4}
-TIGHTEST = 5
+UNARY_PRECEDENCE = 5
 
 
 class NoResultError(Exception):
     """The signal that a formula cannot be evaluated here and is left to the spreadsheet program."""
 
 
-class Cells(NamedTuple):
+class CellReference(NamedTuple):
     """A cell or range reference in a formula; `sheet` is empty for the formula's own sheet."""
 
     sheet: str
@@ -45,24 +45,24 @@ class Cells(NamedTuple):
     moving: tuple[bool, bool] = (False, False)  # whether its first and last row move when the formula is copied down
 
 
-class Reader(Protocol):
+class CellReader(Protocol):
     """The protocol through which a formula reads cells."""
 
-    def read_one(self, sheet: str, row: int, column: int) -> Raw:
+    def read_one(self, sheet: str, row: int, column: int) -> RawValue:
         """Return the value of one cell."""
 
-    def read_all(self, sheet: str, area: Area) -> Iterator[Raw]:
+    def read_all(self, sheet: str, area: Area) -> Iterator[RawValue]:
         """Yield the values of an area's cells that exist in the file."""
 
 
-class Call(NamedTuple):
+class FormulaCall(NamedTuple):
     """A function call or an operator in a parsed formula, with its arguments."""
 
     name: str
     arguments: list[Any]
 
 
-class _Parser:
+class _FormulaParser:
     def __init__(self, formula: str) -> None:
         self.tokens = [*_TOKEN.finditer(formula)][::-1]
 
@@ -77,7 +77,7 @@ class _Parser:
     def parse_expression(self, least: int = 1) -> Any:
         left = self.parse_operand()
         while (rank := PRECEDENCE.get(self.peek(), 0)) >= least:
-            left = Call(self.tokens.pop()["sign"], [left, self.parse_expression(rank + 1)])
+            left = FormulaCall(self.tokens.pop()["sign"], [left, self.parse_expression(rank + 1)])
         return left
 
     def parse_operand(self) -> Any:
@@ -87,13 +87,15 @@ class _Parser:
         if token["text"]:
             return token["text"][1:-1].replace('""', '"')
         if token["reference"]:
-            return Cells(
-                unquote_sheet(token["sheet"] or ""), parse_area(token["range"]), find_moving_ends(token["range"])
+            return CellReference(
+                unquote_sheet_name(token["sheet"] or ""),
+                parse_area(token["range"]),
+                find_relative_range_ends(token["range"]),
             )
         if token["number"]:
             return Decimal(token["number"])
         if token["sign"] == "-":
-            return Call("-", [Decimal(0), self.parse_expression(TIGHTEST)])
+            return FormulaCall("-", [Decimal(0), self.parse_expression(UNARY_PRECEDENCE)])
         if not token["call"] and token["sign"] != "(":
             raise NoResultError
         arguments = [] if self.peek() == ")" else [self.parse_expression()]
@@ -101,22 +103,22 @@ class _Parser:
             self.tokens.pop()
             arguments.append(self.parse_expression())
         self.expect(")")
-        return Call(token["call"] or "(", arguments)
+        return FormulaCall(token["call"] or "(", arguments)
 
 
-def _as_number(value: Raw) -> Decimal:
+def _as_number(value: RawValue) -> Decimal:
     if isinstance(value, str) and not _PLAIN_NUMBER.fullmatch(value):
         raise NoResultError
     return Decimal(value or 0)
 
 
-def _as_text(value: Raw) -> str:
+def _as_text(value: RawValue) -> str:
     if isinstance(value, bool) or (isinstance(value, Decimal) and value % 1):
         raise NoResultError
     return str(int(value)) if isinstance(value, Decimal) else value or ""
 
 
-def _compare(sign: str, left: Raw, right: Raw) -> bool:
+def _compare_values(sign: str, left: RawValue, right: RawValue) -> bool:
     if isinstance(left, Decimal) and isinstance(right, Decimal):
         return bool(COMPARISONS[sign](left, right))
     texts = isinstance(left, str) or isinstance(right, str)
@@ -131,90 +133,93 @@ def _compare(sign: str, left: Raw, right: Raw) -> bool:
     return bool(COMPARISONS[sign](*sides))
 
 
-def _take_middle(text: Raw, start: Raw, length: Raw) -> str:
+def _evaluate_mid(text: RawValue, start: RawValue, length: RawValue) -> str:
     first, count = int(_as_number(start)) - 1, int(_as_number(length))
     if min(first, count) < 0:
         raise NoResultError
     return _as_text(text)[first : first + count]
 
 
-def _take_modulo(number: Raw, divisor: Raw) -> Decimal:
+def _evaluate_mod(number: RawValue, divisor: RawValue) -> Decimal:
     return (_as_number(number) % _as_number(divisor) + _as_number(divisor)) % _as_number(divisor)
 
 
-def _round(number: Raw, places: Raw) -> Decimal:
+def _evaluate_round(number: RawValue, places: RawValue) -> Decimal:
     return _as_number(number).quantize(Decimal(1).scaleb(-int(_as_number(places))), ROUND_HALF_UP)
 
 
-OF_VALUES: dict[tuple[str, int], Callable[..., Raw]] = {
+SCALAR_FUNCTIONS: dict[tuple[str, int], Callable[..., RawValue]] = {
     ("(", 1): lambda value: value,
     ("&", 2): lambda left, right: _as_text(left) + _as_text(right),
-    ("MID", 3): _take_middle,
-    ("MOD", 2): _take_modulo,
-    ("ROUND", 2): _round,
+    ("MID", 3): _evaluate_mid,
+    ("MOD", 2): _evaluate_mod,
+    ("ROUND", 2): _evaluate_round,
     ("LEN", 1): lambda text: Decimal(len(_as_text(text))),
 }
-OF_RANGES: dict[str, Callable[[Iterator[Raw]], Raw]] = {
+RANGE_FUNCTIONS: dict[str, Callable[[Iterator[RawValue]], RawValue]] = {
     "SUM": lambda values: sum((value for value in values if isinstance(value, Decimal)), Decimal(0)),
     "COUNT": lambda values: Decimal(sum(isinstance(value, Decimal) for value in values)),
     "COUNTA": lambda values: Decimal(sum(value is not None for value in values)),
 }
 
 
-Step = Callable[[int], Raw]  # gives a value for the formula copied so many rows down
+CompiledExpression = Callable[[int], RawValue]  # gives a value for the formula copied so many rows down
 
 
-def _refuse(_down: int) -> Raw:
+def _raise_no_result(_down: int) -> RawValue:
     raise NoResultError
 
 
-class _Compiler:
+class _FormulaCompiler:
     """A compiler from parsed formulas to closures, so that thousands of copies need only one parse."""
 
-    def __init__(self, row: int, reader: Reader) -> None:
+    def __init__(self, row: int, reader: CellReader) -> None:
         self.row, self.reader = row, reader
 
-    def compile(self, node: Any) -> Step:
-        if isinstance(node, Cells):
+    def compile(self, node: Any) -> CompiledExpression:
+        if isinstance(node, CellReference):
             read, (top, left, bottom, right), moves = self.reader.read_one, node.area, node.moving[0]
             if (top, left, moves) != (bottom, right, node.moving[1]):
-                return _refuse
+                return _raise_no_result
             return lambda down: read(node.sheet, top + down * moves, left)
-        return self.compile_call(node.name, node.arguments) if isinstance(node, Call) else lambda _down: node
+        return self.compile_call(node.name, node.arguments) if isinstance(node, FormulaCall) else lambda _down: node
 
-    def compile_range_argument(self, node: Any) -> Callable[[int], Iterator[Raw]]:
-        if not isinstance(node, Cells):
+    def compile_range_argument(self, node: Any) -> Callable[[int], Iterator[RawValue]]:
+        if not isinstance(node, CellReference):
             step = self.compile(node)
             return lambda down: iter([_as_number(step(down))])
 
-        def read(down: int) -> Iterator[Raw]:
+        def read(down: int) -> Iterator[RawValue]:
             top, bottom = sorted((node.area.top + down * node.moving[0], node.area.bottom + down * node.moving[1]))
             return self.reader.read_all(node.sheet, Area(top, node.area.left, bottom, node.area.right))
 
         return read
 
-    def compile_call(self, name: str, arguments: list[Any]) -> Step:
-        if name in OF_RANGES:
+    def compile_call(self, name: str, arguments: list[Any]) -> CompiledExpression:
+        if name in RANGE_FUNCTIONS:
             spreads = [self.compile_range_argument(one) for one in arguments]
-            return lambda down: OF_RANGES[name](value for spread in spreads for value in spread(down))
+            return lambda down: RANGE_FUNCTIONS[name](value for spread in spreads for value in spread(down))
         steps = [self.compile(one) for one in arguments]
 
-        def choose(down: int) -> Raw:
+        def choose(down: int) -> RawValue:
             if isinstance(condition := steps[0](down), str):
                 raise NoResultError
             return steps[1 if condition else 2](down)
 
         if name in COMPARISONS:
-            return lambda down: _compare(name, steps[0](down), steps[1](down))
+            return lambda down: _compare_values(name, steps[0](down), steps[1](down))
         if name in ARITHMETIC:
             return lambda down: Decimal(ARITHMETIC[name](_as_number(steps[0](down)), _as_number(steps[1](down))))
-        if function := OF_VALUES.get((name, len(steps))):
+        if function := SCALAR_FUNCTIONS.get((name, len(steps))):
             return lambda down: function(*[step(down) for step in steps])
-        others: dict[tuple[str, int], Step] = {("IF", 3): choose, ("ROW", 0): lambda down: Decimal(self.row + down)}
-        return others.get((name, len(steps)), _refuse)
+        others: dict[tuple[str, int], CompiledExpression] = {
+            ("IF", 3): choose,
+            ("ROW", 0): lambda down: Decimal(self.row + down),
+        }
+        return others.get((name, len(steps)), _raise_no_result)
 
 
-def compile_formula(formula: str, row: int, reader: Reader) -> Callable[[int], str | Decimal | bool]:
+def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int], str | Decimal | bool]:
     """Compile a row's formula into a function that returns its result when copied a number of rows down.
 
     The function raises `NoResultError` if the formula is left to the spreadsheet.
@@ -228,12 +233,12 @@ def compile_formula(formula: str, row: int, reader: Reader) -> Callable[[int], s
     (Decimal('200'), Decimal('100'))
 
     """
-    parser = _Parser(formula)
+    parser = _FormulaParser(formula)
     try:
         tree = parser.parse_expression()
-        step = _refuse if parser.tokens else _Compiler(row, reader).compile(tree)
+        step = _raise_no_result if parser.tokens else _FormulaCompiler(row, reader).compile(tree)
     except (NoResultError, RecursionError):
-        step = _refuse
+        step = _raise_no_result
 
     def compute(down: int) -> str | Decimal | bool:
         try:

@@ -7,17 +7,17 @@ from collections.abc import Iterable
 from decimal import Decimal
 from functools import cached_property
 
-from mulin.engines.workbook.labels import Field
+from mulin.engines.workbook.labels import FormCell
 from mulin.engines.workbook.package import MAIN
 from mulin.engines.workbook.references import Area, name_cell
 from mulin.engines.workbook.sheet import Sheet, Value
-from mulin.engines.workbook.styles import is_on
+from mulin.engines.workbook.styles import read_bool_attribute
 
-WIDEST = 256  # columns that are looked at
+MAX_COLUMNS_READ = 256  # columns that are looked at
 DEFAULT_WIDTH = 9.0  # digits
 
 
-class Grid:
+class SheetView:
     """A view of the values typed into a sheet; the results of formulas are left out."""
 
     def __init__(self, sheet: Sheet) -> None:
@@ -30,7 +30,7 @@ class Grid:
         if row not in self._values:
             values = self._values[row] = {}
             for column, element in self.sheet.cells.get(row, {}).items():
-                if len(element) and column <= WIDEST and self.find_area(row, column)[:2] == (row, column):
+                if len(element) and column <= MAX_COLUMNS_READ and self.find_area(row, column)[:2] == (row, column):
                     value, formula = self.sheet.read_cell(row, column)[:2]
                     if isinstance(value, Decimal) and abs(value) < 10**20 and value == int(value):
                         value = int(value)
@@ -61,7 +61,7 @@ class Grid:
 
     def is_hidden(self, row: int) -> bool:
         """Return whether a row is hidden."""
-        return is_on(self.sheet.rows.get(row), "hidden")
+        return read_bool_attribute(self.sheet.rows.get(row), "hidden")
 
     def is_locked(self, row: int, column: int) -> bool:
         """Return whether the sheet's protection forbids writing into a cell."""
@@ -71,12 +71,12 @@ class Grid:
     def widths(self) -> dict[int, float]:
         """Return the explicit column widths, in digits; a hidden column has width 0."""
         return {
-            column: 0 if is_on(one, "hidden") else float(one.get("width", DEFAULT_WIDTH))
+            column: 0 if read_bool_attribute(one, "hidden") else float(one.get("width", DEFAULT_WIDTH))
             for one in self.sheet.root.iterfind(f"{MAIN}cols/{MAIN}col")
-            for column in range(int(one.get("min", 1)), min(int(one.get("max", 0)), WIDEST) + 1)
+            for column in range(int(one.get("min", 1)), min(int(one.get("max", 0)), MAX_COLUMNS_READ) + 1)
         }
 
-    def list_fields(self, rows: Iterable[int]) -> list[Field]:
+    def list_fields(self, rows: Iterable[int]) -> list[FormCell]:
         """Return the cells of the given rows that have text or are framed for an answer."""
         fields = []
         for row in rows:
@@ -84,14 +84,16 @@ class Grid:
                 area, style = self.find_area(row, column), self.sheet.read_style(row, column)
                 framed = style.ruled or (self.sheet.protected and not style.locked)
                 text = self.read_text(row, column)
-                if area[:2] == (row, column) and column <= WIDEST and (text or framed):
+                if area[:2] == (row, column) and column <= MAX_COLUMNS_READ and (text or framed):
                     text = "=" if self.sheet.has_formula(row, column) else text
                     fields.append(
-                        Field(name_cell(row, column), area._replace(bottom=min(area.bottom, self.last)), text, framed)
+                        FormCell(
+                            name_cell(row, column), area._replace(bottom=min(area.bottom, self.last)), text, framed
+                        )
                     )
         return fields
 
 
-def is_data(text: str) -> bool:
+def looks_like_data(text: str) -> bool:
     """Return whether a text looks like a figure, date, telephone or identity number rather than a heading."""
     return bool(re.fullmatch(r"[\d\s.:/-]+|.*\d{6}.*", text, re.DOTALL))

@@ -6,17 +6,17 @@ import re
 from collections.abc import Callable
 from typing import NamedTuple
 
-from mulin.engines.workbook.grid import WIDEST, Grid, is_data
-from mulin.engines.workbook.hints import split_heading, squeeze
+from mulin.engines.workbook.grid import MAX_COLUMNS_READ, SheetView, looks_like_data
+from mulin.engines.workbook.hints import remove_spaces_nfkc, split_heading
 from mulin.engines.workbook.references import Area
-from mulin.engines.workbook.slots import find_slots
+from mulin.engines.workbook.slots import find_text_slots
 
-DEEPEST = 40  # the heads begin within so many rows
-_COMMON = re.compile(
+MAX_HEADER_ROW = 40  # the heads begin within so many rows
+_COMMON_HEADING = re.compile(
     r"序号|编号|备注|性别|年龄|民族|单位|指标|项目|类别|名称|合计|小计|数量|金额|社区|网格|村\(.*\)"
     r"|.{0,6}(?:姓名|名称|身份证号?码?|身份号码|电话|手机号?码?|住址|地址|日期|年月|时间|编号|人数|户数|人口)"
 )
-_AROUND = re.compile(r"(?:填报|填表|报送|制表|审核|上报)(?:单位|人|日期|时间)|.*盖章.*|附件?\d*|附表\d*")
+_SURROUNDING_LABEL = re.compile(r"(?:填报|填表|报送|制表|审核|上报)(?:单位|人|日期|时间)|.*盖章.*|附件?\d*|附表\d*")
 _STUB = re.compile(r"[甲乙丙丁]|栏|栏次|栏号|列号|序号|代码|[-—/*]+")
 _COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=.*)?")
 _EXPLAINS = re.compile(
@@ -24,10 +24,10 @@ _EXPLAINS = re.compile(
 )
 _KEY = re.compile(r"[A-Za-z][A-Za-z0-9_.]*")
 UNIT = re.compile(r"\(?(?:[人户家个元次件名岁%处所幢栋间张台套条亩天]|人次|万元|平方米|万人|户次)\)?")
-Knows = Callable[[str], bool]
+HeadingPredicate = Callable[[str], bool]
 
 
-class Heads(NamedTuple):
+class TableHeader(NamedTuple):
     """A table's header: the rows of headings, the rows that explain them, and the area they cover."""
 
     rows: tuple[int, ...]
@@ -39,30 +39,33 @@ class Heads(NamedTuple):
     sure: bool
 
 
-def _is_label(text: str) -> bool:
+def _can_be_heading(text: str) -> bool:
     bare = split_heading(text)[0]
-    worded = not is_data(bare) or bool(re.fullmatch(r"20\d\d", bare))  # a year heads a column of figures
-    return worded and len(bare) <= 30 and not re.search(r"(?<!其中):", bare) and not find_slots(text)
+    worded = not looks_like_data(bare) or bool(re.fullmatch(r"20\d\d", bare))  # a year heads a column of figures
+    return worded and len(bare) <= 30 and not re.search(r"(?<!其中):", bare) and not find_text_slots(text)
 
 
-def list_labels(grid: Grid, row: int) -> dict[Area, str]:
+def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
     """Return the texts of a row that could be headings."""
     return {
         area: text
         for area, text in grid.list_texts(row).items()
-        if _is_label(text) or squeeze(text).rstrip(":") == "其中"
+        if _can_be_heading(text) or remove_spaces_nfkc(text).rstrip(":") == "其中"
     }
 
 
-def count_known(grid: Grid, row: int, knows: Knows | None) -> int:
+def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | None) -> int:
     """Return how many texts of a row are headings that forms commonly have, or that the caller knows."""
-    bare = [split_heading(text)[0] for text in list_labels(grid, row).values()]
-    return sum(bool(_COMMON.fullmatch(one) or (knows and knows(one))) and not _AROUND.fullmatch(one) for one in bare)
+    bare = [split_heading(text)[0] for text in list_heading_candidates(grid, row).values()]
+    return sum(
+        bool(_COMMON_HEADING.fullmatch(one) or (knows and knows(one))) and not _SURROUNDING_LABEL.fullmatch(one)
+        for one in bare
+    )
 
 
-def _is_numbering(grid: Grid, row: int) -> bool:
+def _is_column_number_row(grid: SheetView, row: int) -> bool:
     """Return whether a row numbers the columns: 甲 1 2 3, or (1) (2) (3)."""
-    texts = [squeeze(text) for area, text in grid.list_texts(row).items() if area.top == row]
+    texts = [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
     found = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _STUB.fullmatch(text)]
     numbers = [int(one[1]) for one in found if one]
     if texts and texts[0] == "甲" and all(found):
@@ -70,44 +73,44 @@ def _is_numbering(grid: Grid, row: int) -> bool:
     return len(numbers) == len(found) >= 2 and len(texts) >= 3 and numbers == list(range(1, len(numbers) + 1))
 
 
-def _is_keys(grid: Grid, row: int) -> bool:
+def _is_import_key_row(grid: SheetView, row: int) -> bool:
     """Return whether a row holds the field names by which an importing program knows the columns."""
     texts = list(grid.list_texts(row).values())
     return len(texts) > 1 and all(_KEY.fullmatch(text.strip()) for text in texts)
 
 
-def _is_explaining(grid: Grid, row: int) -> bool:
-    texts = [squeeze(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
+def _is_hint_row(grid: SheetView, row: int) -> bool:
+    texts = [remove_spaces_nfkc(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
     units = sum(bool(UNIT.fullmatch(text)) for text in texts)
     hints = sum(bool(_EXPLAINS.search(text)) for text in texts)
     return len(texts) > 1 and (2 * hints >= len(texts) or units >= max(2, len(texts) - 1))
 
 
-def _score_row(grid: Grid, row: int, knows: Knows | None) -> float:
-    labels, texts = list_labels(grid, row), grid.list_texts(row)
-    around = sum(bool(_AROUND.fullmatch(split_heading(text)[0])) for text in labels.values())
-    if len(labels) - around < 2 or _is_explaining(grid, row):
+def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
+    labels, texts = list_heading_candidates(grid, row), grid.list_texts(row)
+    around = sum(bool(_SURROUNDING_LABEL.fullmatch(split_heading(text)[0])) for text in labels.values())
+    if len(labels) - around < 2 or _is_hint_row(grid, row):
         return 0
     ruled = grid.is_ruled(row, [area.left for area in labels])
-    score = len(labels) - around + 2 * count_known(grid, row, knows) - (len(texts) - len(labels)) + 2 * ruled
-    return max(score, 1) / (4 if _is_keys(grid, row) or grid.is_hidden(row) else 1)
+    score = len(labels) - around + 2 * count_known_headings(grid, row, knows) - (len(texts) - len(labels)) + 2 * ruled
+    return max(score, 1) / (4 if _is_import_key_row(grid, row) or grid.is_hidden(row) else 1)
 
 
-def _joins_next(grid: Grid, row: int) -> bool:
+def _header_continues_below(grid: SheetView, row: int) -> bool:
     """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell."""
     upper, lower = grid.list_texts(row), grid.list_texts(row + 1)
     own = {area: text for area, text in lower.items() if area.top > row}
-    labels = list_labels(grid, row)
+    labels = list_heading_candidates(grid, row)
     if any(area.bottom > row for area in labels) and (own or len(labels) > 1):
         return True
     if (
         not labels
         or len(own) < 2
         or len(labels) < len(upper)
-        or any(_AROUND.fullmatch(squeeze(one)) for one in upper.values())
+        or any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(one)) for one in upper.values())
     ):
         return False
-    if any(is_data(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text) for text in own.values()):
+    if any(looks_like_data(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text) for text in own.values()):
         return False
     left, right = min(area.left for area in lower), max(area.right for area in lower)
     if len(upper) == 1 and (
@@ -121,37 +124,37 @@ def _joins_next(grid: Grid, row: int) -> bool:
     return divided or (unheaded and not grid.read_text(row + 1, min(area.left for area in upper)))
 
 
-def describe_heads(grid: Grid, top: int, bottom: int, *, sure: bool = True) -> Heads:
+def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:
     """Build the header from the given rows, adding the rows of numbers, keys and hints that follow them."""
 
     def is_aside(row: int) -> bool:
-        return _is_numbering(grid, row) or _is_keys(grid, row) or _is_explaining(grid, row)
+        return _is_column_number_row(grid, row) or _is_import_key_row(grid, row) or _is_hint_row(grid, row)
 
     rows = tuple(row for row in range(top, bottom + 1) if not is_aside(row)) or (top,)
     while is_aside(bottom + 1):
         bottom += 1
-    hint_rows = tuple(
-        row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_explaining(grid, row)
-    )
+    hint_rows = tuple(row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_hint_row(grid, row))
     areas = [area for row in rows for area in grid.list_texts(row)]
     left, right = min((area.left for area in areas), default=1), max((area.right for area in areas), default=0)
     while left > 1 and grid.sheet.read_style(top, left - 1).ruled and grid.read_text(bottom + 1, left - 1):
         left -= 1  # the empty corner of a count table
-    return Heads(rows, hint_rows, min([top, *hint_rows]), bottom, left, min(right, WIDEST), sure)
+    return TableHeader(rows, hint_rows, min([top, *hint_rows]), bottom, left, min(right, MAX_COLUMNS_READ), sure)
 
 
-def find_heads(grid: Grid, knows: Knows | None, start: int = 1) -> Heads | None:
+def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: int = 1) -> TableHeader | None:
     """Return the header of the first table at or below row `start`, or None."""
-    scores = {row: _score_row(grid, row, knows) for row in range(start, min(grid.last, start + DEEPEST) + 1)}
+    scores = {
+        row: _score_as_header_row(grid, row, knows) for row in range(start, min(grid.last, start + MAX_HEADER_ROW) + 1)
+    }
     best = max(scores.values(), default=0)
     if not best:
         return None
     top = bottom = next(row for row, score in scores.items() if score >= 0.6 * best)
-    while top > start and _joins_next(grid, top - 1):
+    while top > start and _header_continues_below(grid, top - 1):
         top -= 1
-    while bottom - top < 6 and _joins_next(grid, bottom):
+    while bottom - top < 6 and _header_continues_below(grid, bottom):
         bottom += 1
-    known = sum(count_known(grid, row, knows) for row in range(top, bottom + 1))
+    known = sum(count_known_headings(grid, row, knows) for row in range(top, bottom + 1))
     columns = [area.left for area in grid.list_texts(bottom)]
     framed = grid.is_ruled(bottom, columns) and (top == 1 or not grid.is_ruled(top - 1, columns))
-    return describe_heads(grid, top, bottom, sure=known >= 2 or framed)
+    return build_table_header(grid, top, bottom, sure=known >= 2 or framed)

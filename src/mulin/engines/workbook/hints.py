@@ -37,12 +37,12 @@ TICK = re.compile(r"[打划画填][“\"]?[√✓✔勾钩]|勾选")
 NO_CHOICE = re.compile(r"^(?:[元人户个家次岁年月日天位字]|周岁|万元|平方米|公斤)$")
 
 
-def squeeze(text: str) -> str:
+def remove_spaces_nfkc(text: str) -> str:
     """Return a text in NFKC (half-width) form, with all whitespace removed."""
     return "".join(unicodedata.normalize("NFKC", text).split())
 
 
-def measure_text(text: str) -> int:
+def measure_text_width(text: str) -> int:
     """Return a text's width in digit widths; a Chinese character counts two."""
     return (len(text) + len(text.encode(errors="replace"))) // 2
 
@@ -59,7 +59,7 @@ def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
     hints: list[str] = []
 
     def take(found: re.Match[str]) -> str:
-        inner = squeeze(found[1])
+        inner = remove_spaces_nfkc(found[1])
         if _QUALIFIER.fullmatch(inner):
             return inner
         if asides or _PLACES.fullmatch(inner) or _BOUND.fullmatch(inner):
@@ -69,14 +69,14 @@ def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
 
     plain = unicodedata.normalize("NFKC", text).strip()
     bare = _BRACKETS.sub(take, plain)
-    if (code := _CODE.search(bare)) and code.start() and read_codes(bare[code.start() :]):
+    if (code := _CODE.search(bare)) and code.start() and parse_code_list(bare[code.start() :]):
         bare, hints = bare[: code.start()], [*hints, " ".join(bare[code.start() :].split())]
-    bare = _NUMBERING.sub("", squeeze(bare).strip(f"{_STARS}:"))
-    starred = any(star in plain[:2] + plain[-2:] or f"{star}(" in squeeze(plain) for star in _STARS)
-    return bare or squeeze(plain).strip(_STARS), " ".join(hints), starred
+    bare = _NUMBERING.sub("", remove_spaces_nfkc(bare).strip(f"{_STARS}:"))
+    starred = any(star in plain[:2] + plain[-2:] or f"{star}(" in remove_spaces_nfkc(plain) for star in _STARS)
+    return bare or remove_spaces_nfkc(plain).strip(_STARS), " ".join(hints), starred
 
 
-def read_codes(text: str) -> list[tuple[str, str, str]]:
+def parse_code_list(text: str) -> list[tuple[str, str, str]]:
     """Parse a list such as "1.男 2.女" into (code, separator, word); empty unless it has at least two items."""
     if len(backwards := _WORD_FIRST.findall(text)) > 1:
         return [(code, "=", word) for word, code in backwards]
@@ -87,16 +87,16 @@ def read_codes(text: str) -> list[tuple[str, str, str]]:
     return found if len(found) > 1 and len({one[1] for one in found}) == 1 else []
 
 
-def read_choices(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
+def parse_hint_choices(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
     """Return the choices that a hint lists, and the code to write for each if the hint asks for codes.
 
     Examples
     --------
-    >>> read_choices("是/否"), read_choices("1.男 2.女"), read_choices("元/月")
+    >>> parse_hint_choices("是/否"), parse_hint_choices("1.男 2.女"), parse_hint_choices("元/月")
     ((('是', '否'), {}), (('男', '女'), {'男': '1', '女': '2'}), ((), {}))
 
     """
-    if codes := read_codes(hint):
+    if codes := parse_code_list(hint):
         if codes[0][1] == "-" and not re.search("代码|编码|数字|序号", hint):
             return tuple(f"{code}-{word}" for code, _, word in codes), {}
         return tuple(word for _, _, word in codes), {word: code for code, _, word in codes}
@@ -108,12 +108,12 @@ def read_choices(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
     return (), {}
 
 
-def read_date_pattern(text: str) -> str:
+def infer_date_pattern(text: str) -> str:
     """Return the date pattern, such as YYYY.MM, that a hint or a sample value implies.
 
     Examples
     --------
-    >>> [read_date_pattern(one) for one in ("写成1940.03的样子", "yyyy/m/d", "如1950年7月1日", "8位数字")]
+    >>> [infer_date_pattern(one) for one in ("写成1940.03的样子", "yyyy/m/d", "如1950年7月1日", "8位数字")]
     ['YYYY.MM', 'YYYY/M/D', 'YYYY年M月D日', 'YYYYMMDD']
 
     """
@@ -131,15 +131,15 @@ def read_date_pattern(text: str) -> str:
     return f"YYYY{first}{'M' * width}{month_word}" + (f"{second}{'D' * width}{last}" if day else "")
 
 
-def format_day(day: date, pattern: str) -> str:
+def format_date_by_pattern(day: date, pattern: str) -> str:
     """Format a date by a pattern such as YYYY年M月."""
     text = pattern.replace("YYYY", f"{day.year:04}").replace("MM", f"{day.month:02}").replace("DD", f"{day.day:02}")
     return text.replace("M", str(day.month)).replace("D", str(day.day))
 
 
-def read_limit(text: str) -> int | None:
+def parse_length_limit(text: str) -> int | None:
     """Return the maximum number of characters that a hint allows, or None."""
-    found = _LIMIT.search(squeeze(text))
+    found = _LIMIT.search(remove_spaces_nfkc(text))
     return int(found[1] or found[2]) if found else None
 
 
@@ -154,9 +154,9 @@ def split_sentences(notes: Iterable[str]) -> list[str]:
     ]
 
 
-def find_counting_day(texts: Iterable[str]) -> date | None:
+def find_reference_date(texts: Iterable[str]) -> date | None:
     """Return the date as of which a form counts ages and figures, ignoring submission deadlines."""
-    for text in map(squeeze, texts):
+    for text in map(remove_spaces_nfkc, texts):
         for found in _COUNTED_TO.finditer(text):
             if _HAND_IN.search(text[: found.start()]):
                 continue
@@ -167,6 +167,6 @@ def find_counting_day(texts: Iterable[str]) -> date | None:
     return None
 
 
-def find_sign_for_nothing(texts: Iterable[str]) -> str:
+def find_no_value_marker(texts: Iterable[str]) -> str:
     """Return the marker, such as "/", that a form's notes ask for in cells with nothing to report."""
-    return next((found[1] for text in texts if (found := _NOTHING.search(squeeze(text)))), "")
+    return next((found[1] for text in texts if (found := _NOTHING.search(remove_spaces_nfkc(text)))), "")

@@ -7,37 +7,39 @@ from collections.abc import Sequence
 
 from lxml import etree
 
-from mulin.engines.workbook.package import MAIN, Element, Package
-from mulin.engines.workbook.references import Insertion, name_cell, parse_area
+from mulin.engines.workbook.package import MAIN, Element, OfficePackage
+from mulin.engines.workbook.references import RowInsertion, name_cell, parse_area
 from mulin.engines.workbook.sheet import CELL, Sheet
 
 DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/spreadsheetDrawing}"
 CHART_FORMULA = "{http://schemas.openxmlformats.org/drawingml/2006/chart}f"
 EXCEL_2006 = "{http://schemas.microsoft.com/office/excel/2006/main}"  # the newer drop-downs and conditional formats
 RULE_FORMULAS = (f"{MAIN}formula", f"{MAIN}formula1", f"{MAIN}formula2", f"{EXCEL_2006}f")
-GROWING = (f"{MAIN}autoFilter", f"{MAIN}sortState", f"{MAIN}sortCondition", f"{MAIN}table")
+GROWING_RANGE_TAGS = (f"{MAIN}autoFilter", f"{MAIN}sortState", f"{MAIN}sortCondition", f"{MAIN}table")
 _VML_ROW = re.compile(rb"(<(?:\w+:)?Row>)\s*(\d+)")
 _VML_ANCHOR = re.compile(rb"(<(?:\w+:)?Anchor>)\s*(\d+(?:\s*,\s*\d+){7})")
 
 
-def insert_rows(package: Package, book: Element, sheets: Sequence[Sheet], sheet: Sheet, insertion: Insertion) -> None:
+def apply_row_insertion(
+    package: OfficePackage, book: Element, sheets: Sequence[Sheet], sheet: Sheet, insertion: RowInsertion
+) -> None:
     """Insert rows into one sheet, and shift the references, merges and drawings that they affect."""
     for other in sheets:
         other.settle_copies()
-        _move_formulas(package, other, insertion)
+        _shift_formula_references(package, other, insertion)
     for name in book.iter(f"{MAIN}definedName"):
         name.text = insertion.move_formula(name.text or "", sheet="")
-    _move_rows(sheet, insertion)
-    _move_merges(sheet, insertion)
-    _move_areas(sheet.root, insertion)
-    _move_anchors(sheet.root, insertion)
+    _shift_rows_down(sheet, insertion)
+    _shift_merged_areas(sheet, insertion)
+    _shift_range_attributes(sheet.root, insertion)
+    _shift_drawing_anchors(sheet.root, insertion)
     for page_break in sheet.root.iterfind(f"{MAIN}rowBreaks/{MAIN}brk"):  # it stands below the row that it names
         page_break.set("id", str(insertion.move_row(int(page_break.get("id", 0)) + 1) - 1))
     for kind in ("table", "comments", "threadedComment"):
         for part in package.list_related(sheet.part, kind).values():
-            _move_areas(package.parse(part), insertion)
+            _shift_range_attributes(package.parse(part), insertion)
     for part in package.list_related(sheet.part, "drawing").values():
-        _move_anchors(package.parse(part), insertion)
+        _shift_drawing_anchors(package.parse(part), insertion)
     for part in package.list_related(sheet.part, "vmlDrawing").values():
         package.parts[part] = _move_comment_boxes(package.parts[part], insertion)
     sheet.index_cells()
@@ -45,7 +47,7 @@ def insert_rows(package: Package, book: Element, sheets: Sequence[Sheet], sheet:
     sheet.index_merges()
 
 
-def _move_formulas(package: Package, sheet: Sheet, insertion: Insertion) -> None:
+def _shift_formula_references(package: OfficePackage, sheet: Sheet, insertion: RowInsertion) -> None:
     for row, _column, formula in sheet.list_formulas():
         formula.text = insertion.move_formula(formula.text or "", sheet=sheet.name, row=row)
     drawings = package.list_related(sheet.part, "drawing").values()
@@ -62,7 +64,7 @@ def _renumber_row(row: Element, columns: Sequence[int], number: int) -> None:
         cell.set("r", name_cell(number, column))
 
 
-def _move_rows(sheet: Sheet, insertion: Insertion) -> None:
+def _shift_rows_down(sheet: Sheet, insertion: RowInsertion) -> None:
     for number, row in sheet.rows.items():
         if number > insertion.after:
             _renumber_row(row, sorted(sheet.cells[number]), insertion.move_row(number))
@@ -71,7 +73,7 @@ def _move_rows(sheet: Sheet, insertion: Insertion) -> None:
             formula.set("ref", str(insertion.move_area(parse_area(formula.get("ref")), stretch=False)))
 
 
-def _move_merges(sheet: Sheet, insertion: Insertion) -> None:
+def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
     merges = sheet.root.find(f"{MAIN}mergeCells")
     if merges is None:
         return
@@ -84,7 +86,7 @@ def _move_merges(sheet: Sheet, insertion: Insertion) -> None:
     merges.set("count", str(len(merges)))
 
 
-def _move_areas(root: Element, insertion: Insertion) -> None:
+def _shift_range_attributes(root: Element, insertion: RowInsertion) -> None:
     """Shift drop-downs, conditional formats, filters, tables, links and comments; the first four also grow."""
 
     def move(areas: str, *, stretch: bool) -> str:
@@ -97,10 +99,10 @@ def _move_areas(root: Element, insertion: Insertion) -> None:
         elif element.get("sqref") and element.tag != f"{MAIN}selection":
             element.set("sqref", move(element.get("sqref"), stretch=True))
         elif element.get("ref"):
-            element.set("ref", move(element.get("ref"), stretch=element.tag in GROWING))
+            element.set("ref", move(element.get("ref"), stretch=element.tag in GROWING_RANGE_TAGS))
 
 
-def _move_anchors(root: Element, insertion: Insertion) -> None:
+def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:
     """Shift pictures, text boxes and controls that begin below the copied row, keeping their size."""
     for start in root.iter(f"{DRAWING}from", f"{MAIN}from"):
         if int(start.findtext(f"{DRAWING}row", "0")) >= insertion.after:  # drawings count rows from 0
@@ -108,7 +110,7 @@ def _move_anchors(root: Element, insertion: Insertion) -> None:
                 row.text = str(int(row.text) + insertion.count)
 
 
-def _move_comment_boxes(drawing: bytes, insertion: Insertion) -> bytes:
+def _move_comment_boxes(drawing: bytes, insertion: RowInsertion) -> bytes:
     """Shift the boxes of comments and old controls by patching their VML as text, since it is often malformed."""
 
     def move_anchor(found: re.Match[bytes]) -> bytes:

@@ -6,10 +6,17 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from mulin.engines.workbook.hints import DATE_HEADING, read_date_pattern, split_heading, squeeze
+from mulin.engines.workbook.hints import DATE_HEADING, infer_date_pattern, remove_spaces_nfkc, split_heading
 from mulin.engines.workbook.layout import Blank, Problem
 from mulin.engines.workbook.references import Area
-from mulin.engines.workbook.slots import Answer, Edit, Slot, edit_slot, find_slots, spell_answer
+from mulin.engines.workbook.slots import (
+    Answer,
+    TextEdit,
+    TextSlot,
+    build_slot_edits,
+    find_text_slots,
+    format_answer_text,
+)
 
 RESERVED = re.compile(r"签字|签名|签章|手印|捺印|指印|意见|照片|相片|审批|审核")
 _SEAL = re.compile(r"盖章|公章")
@@ -18,11 +25,11 @@ _OTHER_PERSON = re.compile(
     r"代办人|代理人|联系人|监护人|委托人|赡养人|照料人|配偶|子女|家属|经办人|填[表报]人|负责人|网格员"
 )
 _DETAIL = re.compile(r"(?:联系)?(?:电话|方式|手机|地址|住址)(?:号码?)?|(?:公民)?身份证?号?码?|与.*关系|关系|工作单位")
-_AWAITING = re.compile(r"[（(][^（()）]*[)）]|[元人户岁]|周岁")
+_UNIT_OR_HINT_ONLY = re.compile(r"[（(][^（()）]*[)）]|[元人户岁]|周岁")
 FEWEST_DIGIT_CELLS = 11
 
 
-class Field(NamedTuple):
+class FormCell(NamedTuple):
     """A table cell of a form, or a paragraph outside any table (then `framed` is false)."""
 
     key: str
@@ -31,22 +38,24 @@ class Field(NamedTuple):
     framed: bool = True
 
 
-class Place(NamedTuple):
+class BlankLocation(NamedTuple):
     """The location of a blank: a slot in one cell's text, or one character in each of several cells."""
 
     blank: Blank
-    fields: tuple[Field, ...]
-    slot: Slot
+    fields: tuple[FormCell, ...]
+    slot: TextSlot
 
 
-def _is_label(field: Field) -> bool:
-    text = squeeze(field.text)
-    slots = find_slots(field.text)
+def _is_label(field: FormCell) -> bool:
+    text = remove_spaces_nfkc(field.text)
+    slots = find_text_slots(field.text)
     alone = len(slots) == 1 and text.endswith(":") and text.count(":") == 1
-    return 0 < len(text) <= 40 and (alone or not slots) and not _AWAITING.fullmatch(text)
+    return 0 < len(text) <= 40 and (alone or not slots) and not _UNIT_OR_HINT_ONLY.fullmatch(text)
 
 
-def _make_place(fields: tuple[Field, ...], slot: Slot, labels: Sequence[str], line: int = 0) -> Place:
+def _build_blank_location(
+    fields: tuple[FormCell, ...], slot: TextSlot, labels: Sequence[str], line: int = 0
+) -> BlankLocation:
     parts = [split_heading(label) for label in labels if label.strip()]
     heads = [heading for heading, _, _ in parts] or ["日期" if slot.kind == "date" else ""]
     heads = [head for head in heads[:-1] if not _OWN.fullmatch(head)] + heads[-1:]
@@ -54,25 +63,25 @@ def _make_place(fields: tuple[Field, ...], slot: Slot, labels: Sequence[str], li
     before = text[: slot.start] if slot.kind == "date" else ""
     signed = RESERVED.search(before) or (not slot.label and _SEAL.search(before))
     sealed = _SEAL.fullmatch(heads[-1].removeprefix("单位")) or (slot.kind == "date" and _SEAL.search("".join(labels)))
-    pattern = read_date_pattern(hint) or ("YYYY年M月" if heads[-1].endswith("年月") else "")
+    pattern = infer_date_pattern(hint) or ("YYYY年M月" if heads[-1].endswith("年月") else "")
     blank = Blank(
         key=f"{fields[0].key}@{slot.start}",
         heads=tuple(dict.fromkeys(heads)),
         kind=slot.kind,
         choices=tuple(word for word, _ in slot.boxes),
         hint=hint,
-        reserved=bool(RESERVED.search(squeeze("".join(labels))) or signed or sealed),
+        reserved=bool(RESERVED.search(remove_spaces_nfkc("".join(labels))) or signed or sealed),
         line=line,
         date_pattern=pattern if DATE_HEADING.search(heads[-1]) else "",
     )
-    return Place(blank, fields, slot)
+    return BlankLocation(blank, fields, slot)
 
 
-class _Reader:
+class _BlankFinder:
     """A top-down scanner of a form's rows that tracks the current section and the headers of a small table."""
 
-    def __init__(self, fields: Sequence[Field]) -> None:
-        self.rows: dict[int, list[Field]] = {}
+    def __init__(self, fields: Sequence[FormCell]) -> None:
+        self.rows: dict[int, list[FormCell]] = {}
         for field in sorted(fields, key=lambda one: one.area.left):
             for row in range(field.area.top, field.area.bottom + 1):
                 self.rows.setdefault(row, []).append(field)
@@ -85,7 +94,7 @@ class _Reader:
         own = [one for one in self.rows.get(row, ()) if one.area.top == row]
         return len(own) > 1 and all(one.framed and not one.text.strip(" \n\u30001234567890") for one in own)
 
-    def find_blanks_in_row(self, row: int) -> Iterator[Place]:
+    def find_blanks_in_row(self, row: int) -> Iterator[BlankLocation]:
         fields = self.rows[row]
         own = [one for one in fields if one.area.top == row]
         self.person = ""
@@ -96,12 +105,12 @@ class _Reader:
         if (
             len(fields) == 1
             and fields[0].key in self.labels
-            and (fields[0].framed or ":" not in squeeze(fields[0].text))
+            and (fields[0].framed or ":" not in remove_spaces_nfkc(fields[0].text))
         ):
             text = fields[0].text
             titled = fields[0].framed or _OTHER_PERSON.search(text) or re.match(r"\s*[一二三四五六七八九十]、", text)
-            self.section = text if titled and not squeeze(text).endswith(("表", ":")) else ""
-            if ":" not in squeeze(text):
+            self.section = text if titled and not remove_spaces_nfkc(text).endswith(("表", ":")) else ""
+            if ":" not in remove_spaces_nfkc(text):
                 return
         if (
             len(own) > 1
@@ -114,7 +123,7 @@ class _Reader:
             if field.area.top == row:
                 yield from self.find_blanks_in_cell(fields, position)
 
-    def find_blanks_in_subtable_row(self, row: int, own: list[Field]) -> Iterator[Place]:
+    def find_blanks_in_subtable_row(self, row: int, own: list[FormCell]) -> Iterator[BlankLocation]:
         """Yield the blanks in a small table's row; several such rows are about other people, whatever the header."""
         self.line += 1
         first = self.rows[row][0]
@@ -124,10 +133,10 @@ class _Reader:
             group = "其他人员"
         for field in own:
             if (head := self.heads.get((field.area.left, field.area.right))) and not field.text.strip():
-                slot = Slot(0, len(field.text), "", "text")
-                yield _make_place((field,), slot, [group, head], self.line if several else 0)
+                slot = TextSlot(0, len(field.text), "", "text")
+                yield _build_blank_location((field,), slot, [group, head], self.line if several else 0)
 
-    def find_blanks_in_cell(self, fields: list[Field], position: int) -> Iterator[Place]:
+    def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
         field, following = fields[position], fields[position + 1 :]
         beside = field.framed and position > 0 and fields[position - 1].key in self.labels
         label = fields[position - 1].text if beside else ""
@@ -137,9 +146,13 @@ class _Reader:
         groups = [self.section if field.framed or _OTHER_PERSON.search(self.section) else "", fields[0].text * grouped]
         if field.key in self.labels and following and following[0].framed and following[0].key not in self.labels:
             return
-        slots, cells = find_slots(field.text), (field,)
-        if label and not slots and (not field.text.strip() or _AWAITING.fullmatch(squeeze(field.text))):
-            slots = [Slot(0, 0 if field.text.strip() else len(field.text), "", "text")]
+        slots, cells = find_text_slots(field.text), (field,)
+        if (
+            label
+            and not slots
+            and (not field.text.strip() or _UNIT_OR_HINT_ONLY.fullmatch(remove_spaces_nfkc(field.text)))
+        ):
+            slots = [TextSlot(0, 0 if field.text.strip() else len(field.text), "", "text")]
             empty = next((number for number, one in enumerate(following) if one.text.strip()), len(following))
             if empty + 1 >= FEWEST_DIGIT_CELLS:
                 cells = (field, *following[:empty])  # type: ignore[assignment]
@@ -150,18 +163,20 @@ class _Reader:
             person = self.person if _DETAIL.fullmatch(heading) else ""
             if other := _OTHER_PERSON.search(heading):
                 self.person = other[0]
-            place = _make_place(cells, slot, [*groups, person, label, slot.label])
+            place = _build_blank_location(cells, slot, [*groups, person, label, slot.label])
             if place.blank.heading or slot.kind == "boxes":
                 yield place
 
 
-def find_places(fields: Sequence[Field]) -> list[Place]:
+def find_form_blanks(fields: Sequence[FormCell]) -> list[BlankLocation]:
     """Return the blanks of a form, in reading order."""
-    reader = _Reader(fields)
+    reader = _BlankFinder(fields)
     return [place for row in sorted(reader.rows) for place in reader.find_blanks_in_row(row)]
 
 
-def plan_edits(places: Sequence[Place], values: Mapping[str, Answer]) -> tuple[dict[str, list[Edit]], list[Problem]]:
+def plan_blank_edits(
+    places: Sequence[BlankLocation], values: Mapping[str, Answer]
+) -> tuple[dict[str, list[TextEdit]], list[Problem]]:
     """Return the text edits that fill a form's blanks, by cell, and the values that cannot be written.
 
     Raises
@@ -170,21 +185,21 @@ def plan_edits(places: Sequence[Place], values: Mapping[str, Answer]) -> tuple[d
         For a key that is no blank of this form.
 
     """
-    edits: dict[str, list[Edit]] = {}
+    edits: dict[str, list[TextEdit]] = {}
     problems, by_key = [], {place.blank.key: place for place in places}
     for key, value in values.items():
         blank, fields, slot = by_key[key]
-        if value is None or not (text := spell_answer(value)):
+        if value is None or not (text := format_answer_text(value)):
             continue
         if blank.reserved:
             problems.append(Problem("locked", key, 0, None, text))
         elif len(fields) > 1 and len(text) <= len(fields):
-            edits |= {one.key: [Edit(0, len(one.text), sign)] for one, sign in zip(fields, text, strict=False)}
+            edits |= {one.key: [TextEdit(0, len(one.text), sign)] for one, sign in zip(fields, text, strict=False)}
         elif len(fields) > 1:
             problems.append(Problem("too-long", key, 0, None, text))
         elif not fields[0].text.strip():
-            edits[fields[0].key] = [Edit(slot.start, slot.end, spell_answer(value, blank.date_pattern))]
-        elif (made := edit_slot(fields[0].text, slot, value, blank.date_pattern)) is None:
+            edits[fields[0].key] = [TextEdit(slot.start, slot.end, format_answer_text(value, blank.date_pattern))]
+        elif (made := build_slot_edits(fields[0].text, slot, value, blank.date_pattern)) is None:
             problems.append(Problem("not-a-choice", key, 0, None, text))
         else:
             edits.setdefault(fields[0].key, []).extend(made)

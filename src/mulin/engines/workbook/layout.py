@@ -7,17 +7,17 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Literal
 
-from mulin.engines.workbook.references import name_column
+from mulin.engines.workbook.references import format_column_letters
 from mulin.engines.workbook.sheet import Value
 
-Kind = Literal["blank", "rows", "counts"]
-Doubt = Literal[
+TableKind = Literal["blank", "rows", "counts"]
+LayoutDoubt = Literal[
     "sheet",  # another visible sheet holds a table too
     "heads",  # nothing but the order of the rows says which are the heads
     "example",  # a row was taken for an example that may be somebody, or the other way round
     "second-table",  # more heads stand below the list; only the first table is filled
 ]
-Reason = Literal["formula", "locked", "merged", "too-long", "not-a-choice", "differs"]
+ProblemReason = Literal["formula", "locked", "merged", "too-long", "not-a-choice", "differs"]
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ class Column:
     @property
     def letter(self) -> str:
         """Return the column's spreadsheet letters, such as AB."""
-        return name_column(self.number)
+        return format_column_letters(self.number)
 
     @property
     def heading(self) -> str:
@@ -106,7 +106,7 @@ class Layout:
 
     sheet: str
     sheets: tuple[str, ...]  # the visible ones
-    kind: Kind  # a list without rows, a list with rows, or a count table with named rows
+    kind: TableKind  # a list without rows, a list with rows, or a count table with named rows
     title: str = ""
     head_rows: tuple[int, int] = (0, 0)  # first and last, with a row of column numbers or explanations
     columns: tuple[Column, ...] = ()
@@ -123,7 +123,7 @@ class Layout:
     open_ended: bool = False  # no ruled rows and nothing below: the list simply goes on
     panels: tuple[int, ...] = (0,)  # the same columns again to the right, by their distance from the first
     parts: tuple[Part, ...] = ()  # none, or several; the caller says into which each row goes
-    doubts: tuple[Doubt, ...] = ()
+    doubts: tuple[LayoutDoubt, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -146,7 +146,7 @@ class Document:
 class Problem:
     """A value that was not written into a form, or (`not-a-choice`) was written though its drop-down lacks it."""
 
-    reason: Reason
+    reason: ProblemReason
     cell: str  # such as G5, in the filled file; or the key of a blank
     column: int
     index: int | None  # in the `rows` given; None for one of `cells`

@@ -17,24 +17,24 @@ CONTENT_TYPES = "[Content_Types].xml"
 COMPOUND_FILE = b"\xd0\xcf\x11\xe0"
 MOST_UNPACKED = 100_000_000  # bytes
 Element = Any
-Reason = Literal["xls", "doc", "encrypted", "macro", "too-large", "not-xlsx", "no-table"]
-GAP = "mulin-rows"  # a processing instruction that stands for rows which are added as text
+RefusalReason = Literal["xls", "doc", "encrypted", "macro", "too-large", "not-xlsx", "no-table"]
+ADDED_ROWS_MARKER = "mulin-rows"  # a processing instruction that stands for rows which are added as text
 
 
 class BadWorkbookError(ValueError):
     """The error for a file that cannot be filled in; `reason` says why."""
 
-    def __init__(self, reason: Reason) -> None:
+    def __init__(self, reason: RefusalReason) -> None:
         super().__init__(reason)
         self.reason = reason
 
 
-class Package:
+class OfficePackage:
     """The parts of an XLSX or DOCX file's ZIP package, by name."""
 
     def __init__(self, data: bytes) -> None:
         if not data.startswith(b"PK"):
-            raise BadWorkbookError(_name_format(data))
+            raise BadWorkbookError(_detect_non_zip_format(data))
         try:
             with zipfile.ZipFile(io.BytesIO(data)) as file:
                 listed = [one for one in file.infolist() if not one.is_dir()]
@@ -72,11 +72,11 @@ class Package:
     def list_related(self, name: str, kind: str = "") -> dict[str, str]:
         """Return the parts that a part points to, by relationship id; `kind` is the last word of their type."""
         folder = posixpath.dirname(name)
-        if _relationships_of(name) not in self.parts:
+        if _get_relationships_path(name) not in self.parts:
             return {}
         found = {
             one.get("Id"): posixpath.normpath(posixpath.join("/", folder, one.get("Target", ""))).lstrip("/")
-            for one in self.parse(_relationships_of(name))
+            for one in self.parse(_get_relationships_path(name))
             if one.get("Type", "").endswith(f"/{kind}" if kind else "") and one.get("TargetMode") != "External"
         }
         return {key: target for key, target in found.items() if target in self.parts}
@@ -86,28 +86,28 @@ class Package:
         for key, target in self.list_related(name, kind).items():
             del self.parts[target]
             for root, attribute, value in (
-                (self.parse(_relationships_of(name)), "Id", key),
+                (self.parse(_get_relationships_path(name)), "Id", key),
                 (self.parse(CONTENT_TYPES), "PartName", f"/{target}"),
             ):
                 root[:] = [one for one in root if one.get(attribute) != value]
 
     def save(self, gaps: Mapping[str, str] | None = None) -> bytes:
-        """Return the package as deterministic ZIP bytes; `gaps` holds the XML that replaces a part's `GAP`."""
+        """Return the package as deterministic ZIP bytes; `gaps` holds the XML that replaces a part's `ADDED_ROWS_MARKER`."""
         out = io.BytesIO()
         with zipfile.ZipFile(out, "w") as file:
             for name, data in self.parts.items():
                 root = self._trees.get(name)
                 changed = None if root is None else etree.tostring(root, encoding="UTF-8", standalone=True)
                 if changed and gaps and name in gaps:
-                    changed = changed.replace(etree.tostring(etree.PI(GAP)), gaps[name].encode(), 1)
+                    changed = changed.replace(etree.tostring(etree.PI(ADDED_ROWS_MARKER)), gaps[name].encode(), 1)
                 file.writestr(zipfile.ZipInfo(name), changed or data, zipfile.ZIP_DEFLATED, compresslevel=3)
         return out.getvalue()
 
 
-def _name_format(data: bytes) -> Reason:
+def _detect_non_zip_format(data: bytes) -> RefusalReason:
     """Name the format of a file that is no ZIP; office systems also export XML, HTML and RTF as Office files."""
     if data.startswith(COMPOUND_FILE):
-        streams: dict[str, Reason] = {"EncryptedPackage": "encrypted", "Workbook": "xls", "WordDocument": "doc"}
+        streams: dict[str, RefusalReason] = {"EncryptedPackage": "encrypted", "Workbook": "xls", "WordDocument": "doc"}
         return next((reason for name, reason in streams.items() if name.encode("utf-16-le") in data), "xls")
     start = data[:4096].lower()
     if any(sign in start for sign in (b"{\\rtf", b"word.document", b"wordml", b"office:word")):
@@ -115,5 +115,5 @@ def _name_format(data: bytes) -> Reason:
     return "xls" if any(sign in start for sign in (b"office:spreadsheet", b"office:excel", b"<table")) else "not-xlsx"
 
 
-def _relationships_of(name: str) -> str:
+def _get_relationships_path(name: str) -> str:
     return posixpath.join(posixpath.dirname(name), "_rels", f"{posixpath.basename(name)}.rels")

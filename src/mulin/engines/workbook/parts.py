@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from mulin.engines.workbook.body import BAND, Body
-from mulin.engines.workbook.grid import Grid, is_data
+from mulin.engines.workbook.body import BAND, TableBody
+from mulin.engines.workbook.grid import SheetView, looks_like_data
 from mulin.engines.workbook.hints import split_heading
 from mulin.engines.workbook.layout import Column, Part, Row
 from mulin.engines.workbook.references import LAST_ROW
@@ -37,7 +37,7 @@ def split_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ..
     return list(columns), ()
 
 
-def find_sections(body: Body) -> tuple[Part, ...]:
+def find_sections(body: TableBody) -> tuple[Part, ...]:
     """Return the sections of a list, if it has several."""
     tops = sorted(body.sections)
     rows = [*body.free, *body.entries, *body.examples]
@@ -49,14 +49,16 @@ def find_sections(body: Body) -> tuple[Part, ...]:
     return tuple(parts) if len({part.label for part in parts}) > 1 else ()
 
 
-def find_halves(grid: Grid, body: Body, columns: Sequence[Column], labels: Sequence[int], edge: int) -> list[int]:
+def find_halves(
+    grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], edge: int
+) -> list[int]:
     """Return the distances at which a count table begins again with other labels: 项目 数量 项目 数量."""
     figures = [column for column in columns if column.number > edge]
     distances = [one.number - figures[0].number for one in figures[1:] if one.heads == figures[0].heads]
 
     def has_labels(distance: int) -> bool:
         texts = (grid.read_text(row, labels[0] + distance) for row in body.entries)
-        return labels[0] + distance > edge + 1 and any(text and not is_data(text) for text in texts)
+        return labels[0] + distance > edge + 1 and any(text and not looks_like_data(text) for text in texts)
 
     return [0, *filter(has_labels, distances)]
 

@@ -9,41 +9,51 @@ from decimal import Decimal, InvalidOperation
 
 from lxml import etree
 
-from mulin.engines.workbook.copies import NOT_XML, decode_text
+from mulin.engines.workbook.copies import NOT_XML, unescape_cell_text
 from mulin.engines.workbook.layout import ReadBackError
-from mulin.engines.workbook.package import MAIN, BadWorkbookError, Element, Package
-from mulin.engines.workbook.references import name_column, parse_area
-from mulin.engines.workbook.sheet import CELL, FORMULA, INLINE, ROW, VALUE, Sheet, Value, read_text, spell_day
+from mulin.engines.workbook.package import MAIN, BadWorkbookError, Element, OfficePackage
+from mulin.engines.workbook.references import format_column_letters, parse_area
+from mulin.engines.workbook.sheet import (
+    CELL,
+    FORMULA,
+    INLINE,
+    ROW,
+    VALUE,
+    Sheet,
+    Value,
+    format_date_as_text,
+    read_string_element,
+)
 
-Cells = Mapping[int, Mapping[int, Value]]
+ExpectedCells = Mapping[int, Mapping[int, Value]]
 
 
-def _read_stored(cell: Element, strings: list[str]) -> str | Decimal | None:
+def _read_stored_value(cell: Element, strings: list[str]) -> str | Decimal | None:
     """Return a cell's typed text or number, or None for an empty cell or a formula."""
     if not len(cell) or (first := cell[0]).tag == FORMULA:
         return None
     if first.tag == INLINE:
-        return decode_text(first[0].text) if len(first) == 1 and first[0].text else read_text(first)
+        return unescape_cell_text(first[0].text) if len(first) == 1 and first[0].text else read_string_element(first)
     if first.tag != VALUE or not first.text:
         return None
     kind = cell.get("t", "n")
     return strings[int(first.text)] if kind == "s" else Decimal(first.text) if kind in {"n", "b"} else str(first.text)
 
 
-def _is_same(stored: str | Decimal | None, meant: Value, epoch: datetime) -> bool:
+def _matches_expected_value(stored: str | Decimal | None, meant: Value, epoch: datetime) -> bool:
     if isinstance(meant, str):
         return (stored or "") == NOT_XML.sub("", meant)
     if not isinstance(meant, date):
         return stored == (meant if meant is None else Decimal(int(meant) if isinstance(meant, bool) else str(meant)))
     if not isinstance(stored, Decimal):
-        return stored == spell_day(meant)
+        return stored == format_date_as_text(meant)
     moment = epoch + timedelta(seconds=round(stored * 86_400))
     return (
         moment == meant.replace(tzinfo=None, microsecond=0) if isinstance(meant, datetime) else moment.date() == meant
     )
 
 
-def check_sheet(data: bytes, sheet: Sheet, meant: Cells) -> None:
+def check_saved_sheet(data: bytes, sheet: Sheet, meant: ExpectedCells) -> None:
     """Check that a saved sheet shows the expected values, each in its cell and none hidden by a merge.
 
     Raises
@@ -53,15 +63,15 @@ def check_sheet(data: bytes, sheet: Sheet, meant: Cells) -> None:
 
     """
     try:
-        package = Package(data)
+        package = OfficePackage(data)
         parts = package.list_related(package.main, "sharedStrings").values()
-        strings = [read_text(one) for part in parts for one in package.parse(part).iterchildren("*")]
-        _compare(package.parts[sheet.part], strings, sheet.shared.epoch, meant)
+        strings = [read_string_element(one) for part in parts for one in package.parse(part).iterchildren("*")]
+        _compare_sheet_xml(package.parts[sheet.part], strings, sheet.shared.epoch, meant)
     except (BadWorkbookError, InvalidOperation, LookupError, etree.LxmlError) as error:
         raise ReadBackError(sheet.name) from error
 
 
-def _compare(part: bytes, strings: list[str], epoch: datetime, meant: Cells) -> None:
+def _compare_sheet_xml(part: bytes, strings: list[str], epoch: datetime, meant: ExpectedCells) -> None:
     last, unseen = 0, {row for row, values in meant.items() if any(one is not None for one in values.values())}
     rows = etree.iterparse(io.BytesIO(part), tag=ROW, resolve_entities=False)
     for _event, row in rows:
@@ -72,10 +82,10 @@ def _compare(part: bytes, strings: list[str], epoch: datetime, meant: Cells) -> 
         unseen.discard(number)
         cells = {cell.get("r"): cell for cell in row.iterchildren(CELL)} if number in meant else {}
         for column, value in meant.get(number, {}).items():
-            cell = cells.get(name_column(column) + name)
-            stored = None if cell is None else _read_stored(cell, strings)
-            if stored != value and not _is_same(stored, value, epoch):
-                raise ReadBackError(name_column(column) + name)
+            cell = cells.get(format_column_letters(column) + name)
+            stored = None if cell is None else _read_stored_value(cell, strings)
+            if stored != value and not _matches_expected_value(stored, value, epoch):
+                raise ReadBackError(format_column_letters(column) + name)
         cells, cell = {}, None  # lxml frees at once only what nothing points to
         row.clear()  # the tree of a long list would take hundreds of megabytes
     if unseen:
@@ -85,4 +95,4 @@ def _compare(part: bytes, strings: list[str], epoch: datetime, meant: Cells) -> 
         for number in range(area.top, min(area.bottom, last) + 1):
             for column, value in meant.get(number, {}).items():
                 if value is not None and area.holds(number, column) and (number, column) != area[:2]:
-                    raise ReadBackError(f"{name_column(column)}{number}")
+                    raise ReadBackError(f"{format_column_letters(column)}{number}")

@@ -35,13 +35,13 @@ class Area(NamedTuple):
 
 
 @cache
-def name_column(column: int) -> str:
+def format_column_letters(column: int) -> str:
     """Return the spreadsheet letters of a column number, such as AB for 28."""
-    return (name_column((column - 1) // 26) if column > 26 else "") + chr(ord("A") + (column - 1) % 26)
+    return (format_column_letters((column - 1) // 26) if column > 26 else "") + chr(ord("A") + (column - 1) % 26)
 
 
 @cache
-def number_column(letters: str) -> int:
+def parse_column_letters(letters: str) -> int:
     """Return the number of a column from its spreadsheet letters, such as 28 for AB."""
     return sum((ord(letter) - ord("A") + 1) * 26**place for place, letter in enumerate(reversed(letters)))
 
@@ -55,7 +55,7 @@ def name_cell(row: int, column: int) -> str:
     'AB9'
 
     """
-    return f"{name_column(column)}{row}"
+    return f"{format_column_letters(column)}{row}"
 
 
 def _split_corners(text: str) -> list[re.Match[str]]:
@@ -70,11 +70,13 @@ def parse_area(text: str) -> Area:
     corners = _split_corners(text)
     first, last = corners[0], corners[-1]
     top, bottom = sorted((int(first["row"] or 1), int(last["row"] or LAST_ROW)))
-    left, right = sorted((number_column(first["column"]) or 1, number_column(last["column"]) or LAST_COLUMN))
+    left, right = sorted(
+        (parse_column_letters(first["column"]) or 1, parse_column_letters(last["column"]) or LAST_COLUMN)
+    )
     return Area(top, left, bottom, right)
 
 
-def unquote_sheet(name: str) -> str:
+def unquote_sheet_name(name: str) -> str:
     """Return a sheet's name without the quoting used in formulas."""
     return name[1:-1].replace("''", "'") if name.startswith("'") else name
 
@@ -84,13 +86,13 @@ def _rewrite_references(formula: str, rewrite: Callable[[str, str], str]) -> str
         if not found["range"]:
             return found[0]
         sheet = found["sheet"] or ""
-        return (f"{sheet}!" if sheet else "") + rewrite(unquote_sheet(sheet), found["range"])
+        return (f"{sheet}!" if sheet else "") + rewrite(unquote_sheet_name(sheet), found["range"])
 
     return _IN_FORMULA.sub(replace, formula)
 
 
 def _move_corner(corner: re.Match[str], rows: int, columns: int = 0) -> str:
-    column = corner["column"] and name_column(max(1, number_column(corner["column"]) + columns))
+    column = corner["column"] and format_column_letters(max(1, parse_column_letters(corner["column"]) + columns))
     row = corner["row"] and min(LAST_ROW, max(1, int(corner["row"]) + rows))
     return f"{corner['fixed_column'] or ''}{column}{corner['fixed_row'] or ''}{row}"
 
@@ -114,12 +116,12 @@ def copy_formula(formula: str, rows: int, columns: int = 0) -> str:
     return _rewrite_references(formula, move)
 
 
-def prepare_copies(formula: str) -> Callable[[int], str]:
+def build_formula_copier(formula: str) -> Callable[[int], str]:
     """Return a function that acts as `copy_formula` for one formula that is copied down many times.
 
     Examples
     --------
-    >>> prepare_copies('F4&"{F4}"&SUM($I$4:I4)')(2)
+    >>> build_formula_copier('F4&"{F4}"&SUM($I$4:I4)')(2)
     'F6&"{F4}"&SUM($I$4:I6)'
 
     """
@@ -136,14 +138,14 @@ def prepare_copies(formula: str) -> Callable[[int], str]:
     return lambda down: template.format(*[min(LAST_ROW, row + down) for row in rows])
 
 
-def find_moving_ends(text: str) -> tuple[bool, bool]:
+def find_relative_range_ends(text: str) -> tuple[bool, bool]:
     """Return whether the first and the last row of a range move when its formula is copied down."""
     moving = [bool(corner["row"]) and not corner["fixed_row"] for corner in _split_corners(text)]
     return moving[0], moving[-1]
 
 
 @dataclass(frozen=True)
-class Insertion:
+class RowInsertion:
     """An insertion of `count` copies of row `after`, directly below it on the named sheet."""
 
     sheet: str
@@ -167,7 +169,7 @@ class Insertion:
 
         Examples
         --------
-        >>> Insertion("表", after=7, count=2).move_formula("SUM(I4:I7)+I8+别的!I8", sheet="表", row=9)
+        >>> RowInsertion("表", after=7, count=2).move_formula("SUM(I4:I7)+I8+别的!I8", sheet="表", row=9)
         'SUM(I4:I9)+I10+别的!I8'
 
         """

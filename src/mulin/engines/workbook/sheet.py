@@ -10,10 +10,16 @@ from typing import Literal, NamedTuple
 
 from lxml import etree
 
-from mulin.engines.workbook.copies import Copies, Raw, decode_text, encode_text, spell_result
+from mulin.engines.workbook.copies import (
+    CopiedRows,
+    RawValue,
+    escape_cell_text,
+    serialize_cell_value,
+    unescape_cell_text,
+)
 from mulin.engines.workbook.package import MAIN, Element
-from mulin.engines.workbook.references import Area, copy_formula, name_cell, number_column, parse_area
-from mulin.engines.workbook.styles import Style, Styles, Variant, is_on
+from mulin.engines.workbook.references import Area, copy_formula, name_cell, parse_area, parse_column_letters
+from mulin.engines.workbook.styles import CellStyle, StyleTable, StyleVariant, read_bool_attribute
 
 ROW, CELL, FORMULA, VALUE, INLINE, TEXT = (f"{MAIN}{tag}" for tag in ("row", "c", "f", "v", "is", "t"))
 PRESERVE = {"{http://www.w3.org/XML/1998/namespace}space": "preserve"}
@@ -46,14 +52,14 @@ class SharedParts:
     """The strings, styles and date epoch (the moment that 0 stands for) shared by a workbook's sheets."""
 
     strings: list[str]
-    styles: Styles
+    styles: StyleTable
     epoch: datetime
 
 
-def read_text(element: Element) -> str:
+def read_string_element(element: Element) -> str:
     """Return the text of a shared or inline string, without its phonetic guides."""
     text = "".join(one.text or "" for one in element.iter(TEXT) if one.getparent().tag != f"{MAIN}rPh")
-    return decode_text(text)
+    return unescape_cell_text(text)
 
 
 def clear_cell(element: Element) -> None:
@@ -69,7 +75,7 @@ class Sheet:
 
     def __init__(self, name: str, part: str, root: Element, shared: SharedParts, *, hidden: bool) -> None:
         self.name, self.part, self.root, self.hidden, self.shared = name, part, root, hidden, shared
-        self.protected = is_on(root.find(f"{MAIN}sheetProtection"), "sheet")
+        self.protected = read_bool_attribute(root.find(f"{MAIN}sheetProtection"), "sheet")
         self.data = root.find(f"{MAIN}sheetData")
         self.rows: dict[int, Element] = {}
         self.cells: dict[int, dict[int, Element]] = {}
@@ -78,8 +84,8 @@ class Sheet:
             for one in root.iterfind(f"{MAIN}cols/{MAIN}col[@style]")
         ]
         self._merges: dict[int, list[Area]] = {}
-        self.copies: Copies | None = None
-        self._copied: dict[int, dict[int, Raw]] = {}  # the values of `copies`, by row
+        self.copies: CopiedRows | None = None
+        self._copied: dict[int, dict[int, RawValue]] = {}  # the values of `copies`, by row
         self.index_cells()
         self._expand_shared_formulas()
 
@@ -93,7 +99,7 @@ class Sheet:
             self.rows[number], self.cells[number] = row, {}
             for cell in row.iterchildren(CELL):
                 if name := cell.get("r"):
-                    column = number_column(name.rstrip("0123456789"))
+                    column = parse_column_letters(name.rstrip("0123456789"))
                 else:
                     column += 1
                     cell.set("r", name_cell(number, column))
@@ -113,7 +119,9 @@ class Sheet:
         model = self._get_or_create_row(after)
         cells = self.cells[after]
         formulas = {column: cell.find(FORMULA) for column, cell in cells.items() if cell.find(FORMULA) is not None}
-        self.copies = Copies(model, count, {column: self._get_style_index(after, column) for column in cells}, formulas)
+        self.copies = CopiedRows(
+            model, count, {column: self._get_style_index(after, column) for column in cells}, formulas
+        )
         self._copied = self.copies.values
 
     def settle_copies(self) -> None:
@@ -143,7 +151,7 @@ class Sheet:
         for formula in self.data.iter(FORMULA):
             name = formula.getparent().get("r")
             letters = name.rstrip("0123456789")
-            yield int(name[len(letters) :]), number_column(letters), formula
+            yield int(name[len(letters) :]), parse_column_letters(letters), formula
 
     @property
     def merges(self) -> list[Area]:
@@ -179,7 +187,7 @@ class Sheet:
                 self.root.remove(merges)
             self.index_merges()
 
-    def read_style(self, row: int, column: int) -> Style:
+    def read_style(self, row: int, column: int) -> CellStyle:
         """Return a cell's format properties, such as locked, ruled or date."""
         return self.shared.styles[self._get_style_index(row, column)]
 
@@ -200,11 +208,11 @@ class Sheet:
             return self.copies.styles[column]
         if (cell := self.cells.get(row, {}).get(column)) is not None:
             return int(cell.get("s", 0))
-        if is_on(self.rows.get(row), "customFormat"):
+        if read_bool_attribute(self.rows.get(row), "customFormat"):
             return int(self.rows[row].get("s", 0))
         return next((int(style) for first, last, style in self._column_styles if first <= column <= last), 0)
 
-    def read_raw(self, row: int, column: int) -> Raw:
+    def read_raw(self, row: int, column: int) -> RawValue:
         """Return a cell's stored value, with a date as its serial number."""
         if row in self._copied:
             return self._copied[row].get(column)
@@ -213,7 +221,7 @@ class Sheet:
             return None
         kind, text = cell.get("t", "n"), cell.findtext(VALUE)
         if kind == "inlineStr":
-            return read_text(cell)
+            return read_string_element(cell)
         if not text:
             return "" if kind == "str" and text is not None else None
         if kind == "s":
@@ -240,7 +248,7 @@ class Sheet:
     def _get_or_create_row(self, row: int) -> Element:
         if row not in self.rows:
             self.rows[row], self.cells[row] = etree.Element(ROW, r=str(row)), {}
-            _place_in_order(self.data, self.rows, row)
+            _insert_element_in_order(self.data, self.rows, row)
         return self.rows[row]
 
     def _get_or_create_cell(self, row: int, column: int) -> Element:
@@ -251,7 +259,7 @@ class Sheet:
         cell = self.cells[row][column] = etree.Element(CELL, r=name_cell(row, column))
         if style:
             cell.set("s", str(style))
-        _place_in_order(self.rows[row], self.cells[row], column)
+        _insert_element_in_order(self.rows[row], self.cells[row], column)
         return cell
 
     def write(self, row: int, column: int, value: Value) -> None:
@@ -283,19 +291,19 @@ class Sheet:
         clear_cell(cell := self._get_or_create_cell(row, column))
         if isinstance(raw, str):
             cell.set("t", "inlineStr")
-            etree.SubElement(etree.SubElement(cell, INLINE), TEXT, PRESERVE).text = encode_text(raw)
+            etree.SubElement(etree.SubElement(cell, INLINE), TEXT, PRESERVE).text = escape_cell_text(raw)
         elif raw is not None:
-            store_result(cell, raw)
+            store_cell_value(cell, raw)
 
-    def _convert_to_stored_value(self, row: int, column: int, value: Value) -> Raw:
+    def _convert_to_stored_value(self, row: int, column: int, value: Value) -> RawValue:
         if not isinstance(value, date):
             return value if value is None or isinstance(value, bool | Decimal) else Decimal(str(value))
         if self.read_style(row, column).text or (number := self._date_to_serial(value)) < FIRST_DAY:
-            return spell_day(value)
+            return format_date_as_text(value)
         self.restyle(row, column, "date")
         return number
 
-    def restyle(self, row: int, column: int, variant: Variant) -> None:
+    def restyle(self, row: int, column: int, variant: StyleVariant) -> None:
         """Change a cell's format to a variant of it: date, wrapped, shrunk or black."""
         index = self._get_style_index(row, column)
         if (changed := self.shared.styles.add_variant(index, variant)) == index:
@@ -336,20 +344,20 @@ class Sheet:
                 etree.SubElement(cell, FORMULA).text = copy_formula(text, target - source)
 
 
-def spell_day(day: date) -> str:
+def format_date_as_text(day: date) -> str:
     """Format a date in ISO form, for a cell that is formatted as text."""
     return day.replace(tzinfo=None).isoformat(" ", "minutes") if isinstance(day, datetime) else day.isoformat()
 
 
-def store_result(cell: Element, value: str | Decimal | bool) -> None:  # noqa: FBT001 - a cell's value, not a switch
+def store_cell_value(cell: Element, value: str | Decimal | bool) -> None:  # noqa: FBT001 - a cell's value, not a switch
     """Store a number, a boolean or a formula's text result in a cleared cell."""
-    kind, text = spell_result(value)
+    kind, text = serialize_cell_value(value)
     if kind:
         cell.set("t", kind)
     etree.SubElement(cell, VALUE).text = text
 
 
-def _place_in_order(parent: Element, siblings: dict[int, Element], number: int) -> None:
+def _insert_element_in_order(parent: Element, siblings: dict[int, Element], number: int) -> None:
     """Insert `siblings[number]` after the nearest lower sibling, which is found at once when writing downwards."""
     before = next((siblings[lower] for lower in range(number - 1, 0, -1) if lower in siblings), None)
     if before is None:

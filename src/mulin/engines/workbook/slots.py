@@ -8,7 +8,7 @@ from datetime import date
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
-from mulin.engines.workbook.hints import format_day, measure_text, squeeze
+from mulin.engines.workbook.hints import format_date_by_pattern, measure_text_width, remove_spaces_nfkc
 from mulin.engines.workbook.sheet import Value
 
 BOXES, TICKED = "□☐▢", "☑"
@@ -26,7 +26,7 @@ _PROSE = re.compile(r"(?:注|说明|如下|附件\d*|要求|须知|提示|承诺
 Answer = Value | Sequence[str]
 
 
-class Slot(NamedTuple):
+class TextSlot(NamedTuple):
     """A span of a text that takes a value; `boxes` gives each tick box's label and position."""
 
     start: int
@@ -36,7 +36,7 @@ class Slot(NamedTuple):
     boxes: tuple[tuple[str, int], ...] = ()
 
 
-class Edit(NamedTuple):
+class TextEdit(NamedTuple):
     """A replacement of one span of a text."""
 
     start: int
@@ -44,18 +44,20 @@ class Edit(NamedTuple):
     text: str
 
 
-def _find_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], ...]:
+def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], ...]:
     """Return the tick boxes in a span with their labels, which follow the boxes unless the last box has none."""
     places = [place for place in range(start, end) if text[place] in f"{BOXES}☑☒"]
     behind = not re.search(r"[^\W_]", text[places[-1] + 1 : end])
     edges = [start - 1, *places] if behind else [*places, end]
     words = [re.split(r"[（(_＿：:]|\s{3,}", text[a + 1 : b].strip())[0] for a, b in pairwise(edges)]
-    return tuple((squeeze(word).strip("、,;/。()"), place) for word, place in zip(words, places, strict=True))
+    return tuple(
+        (remove_spaces_nfkc(word).strip("、,;/。()"), place) for word, place in zip(words, places, strict=True)
+    )
 
 
-def _read_stretch(text: str, label: str, start: int, end: int) -> Iterator[Slot]:
+def _find_slots_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
     if any(box in text[start:end] for box in BOXES):
-        yield Slot(start, end, label, "boxes", _find_boxes(text, start, end))
+        yield TextSlot(start, end, label, "boxes", _find_tick_boxes(text, start, end))
         return
     line_end = end if (found := text.find("\n", start, end)) < 0 else found
     dates = list(_DATE.finditer(text, start, end))
@@ -63,7 +65,7 @@ def _read_stretch(text: str, label: str, start: int, end: int) -> Iterator[Slot]
     if not vacant and not re.search("日期|时间|年月", label):
         vacant = _WIDE_GAP.match(text, start, line_end)
     if label and vacant and not _PROSE.search(re.sub("与.*", "", label)):
-        yield Slot(start, vacant.end(1), label, "text")
+        yield TextSlot(start, vacant.end(1), label, "text")
         start, label = vacant.end(1), label * bool(re.search("签|章", label))
     named = -1
     for line in _LINE.finditer(text, start, end):
@@ -74,18 +76,18 @@ def _read_stretch(text: str, label: str, start: int, end: int) -> Iterator[Slot]
             if not after and before and line.start() == named:  # the word before it names the line before
                 name = "" if text[line.end() : end].strip(" \u3000，。；,;") else label
             named = after.end() if after else -1
-            yield Slot(*line.span(), "" if text[line.end() : line.end() + 1] in set("年月日") else name, "text")
+            yield TextSlot(*line.span(), "" if text[line.end() : line.end() + 1] in set("年月日") else name, "text")
     for day in dates:
         before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
-        yield Slot(*day.span(), before[1] if before and not label else label, "date")
+        yield TextSlot(*day.span(), before[1] if before and not label else label, "date")
 
 
-def find_slots(text: str) -> list[Slot]:
+def find_text_slots(text: str) -> list[TextSlot]:
     """Return the spans of a text that are meant to be filled in.
 
     Examples
     --------
-    >>> [(one.label, one.kind) for one in find_slots("____社区  姓  名：    性别：□男 □女  日期：  年  月  日")]
+    >>> [(one.label, one.kind) for one in find_text_slots("____社区  姓  名：    性别：□男 □女  日期：  年  月  日")]
     [('社区', 'text'), ('姓  名', 'text'), ('性别', 'boxes'), ('日期', 'date')]
 
     """
@@ -95,48 +97,50 @@ def find_slots(text: str) -> list[Slot]:
     return [
         slot
         for (label, start), end in zip(starts, ends, strict=True)
-        for slot in _read_stretch(text, label, start, end)
+        for slot in _find_slots_after_label(text, label, start, end)
     ]
 
 
-def is_placeholder(text: str) -> bool:
+def is_placeholder_text(text: str) -> bool:
     """Return whether a text is only a placeholder: unticked boxes, an empty 年 月 日 date, or a line."""
     if any(box in text for box in BOXES):
         return not re.search("[☑☒■√✓]", text)
     return bool(_DATE.fullmatch(text.strip()) or re.fullmatch(r"\s*[_＿]{2,}\s*", text))
 
 
-def spell_answer(value: Answer, pattern: str = "") -> str:
+def format_answer_text(value: Answer, pattern: str = "") -> str:
     """Format an answer (text, number, date, boolean or list) as running Chinese text."""
     if isinstance(value, date):
-        return format_day(value, pattern or "YYYY年M月D日")
+        return format_date_by_pattern(value, pattern or "YYYY年M月D日")
     if isinstance(value, bool):
         return "是" if value else "否"
     return "、".join(value) if isinstance(value, Sequence) and not isinstance(value, str) else str(value)
 
 
-def edit_slot(text: str, slot: Slot, value: Answer, pattern: str = "") -> list[Edit] | None:
+def build_slot_edits(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
     """Return the edits that put a value into a slot, or None if the value names a tick box that is not there."""
     if slot.kind == "boxes":
         several = isinstance(value, Sequence) and not isinstance(value, str)
-        words, boxes = [*value] if several else [spell_answer(value)], dict(slot.boxes)  # type: ignore[misc]
+        words, boxes = [*value] if several else [format_answer_text(value)], dict(slot.boxes)  # type: ignore[misc]
         if not several and words[0] not in boxes:
             words = words[0].split("、")
-        return [Edit(boxes[one], boxes[one] + 1, TICKED) for one in {*words}] if {*words} <= {*boxes} else None
+        return [TextEdit(boxes[one], boxes[one] + 1, TICKED) for one in {*words}] if {*words} <= {*boxes} else None
     old = text[slot.start : slot.end]
     if slot.kind == "date":
-        return [Edit(slot.start, slot.end, spell_answer(value, "YYYY年M月D日" if "日" in old else "YYYY年M月"))]
-    new = spell_answer(value, pattern)
+        return [
+            TextEdit(slot.start, slot.end, format_answer_text(value, "YYYY年M月D日" if "日" in old else "YYYY年M月"))
+        ]
+    new = format_answer_text(value, pattern)
     if old.strip() or not old:
         followed = not old and text[slot.end : slot.end + 1].strip()
-        return [Edit(slot.start, slot.start + len(old.rstrip()), f"{new} " if followed else new)]
+        return [TextEdit(slot.start, slot.start + len(old.rstrip()), f"{new} " if followed else new)]
     used = 0  # the value takes the room of spaces, so that what follows stays where it is
-    while used < len(old) - 2 and old[used] != "\t" and measure_text(old[: used + 1]) <= measure_text(new):
+    while used < len(old) - 2 and old[used] != "\t" and measure_text_width(old[: used + 1]) <= measure_text_width(new):
         used += 1
-    return [Edit(slot.start, slot.start + used, new)]
+    return [TextEdit(slot.start, slot.start + used, new)]
 
 
-def apply_edits(text: str, edits: Sequence[Edit]) -> str:
+def apply_text_edits(text: str, edits: Sequence[TextEdit]) -> str:
     """Return a text with the edits applied."""
     for edit in sorted(edits, reverse=True):
         text = text[: edit.start] + edit.text + text[edit.end :]

@@ -13,11 +13,11 @@ from mulin.engines.workbook.package import MAIN, Element
 TEXT_FORMAT, SHORT_DATE = 49, 14  # built-in; the short date is shown as the reader's system writes days
 BUILT_IN_DATES = frozenset([14, 15, 16, 17, 22, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58])
 RED_INDEXES = frozenset(["2", "10"])
-Variant = Literal["date", "wrap", "shrink", "black"]
+StyleVariant = Literal["date", "wrap", "shrink", "black"]
 _LITERALS = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.|General|G/通用格式', re.IGNORECASE)
 
 
-class Style(NamedTuple):
+class CellStyle(NamedTuple):
     """The properties of a cell format that matter for filling in a form."""
 
     locked: bool = True
@@ -31,7 +31,7 @@ class Style(NamedTuple):
     size: float = 11  # of the type, in points
 
 
-def is_on(element: Element, attribute: str, *, default: bool = False) -> bool:
+def read_bool_attribute(element: Element, attribute: str, *, default: bool = False) -> bool:
     """Return a boolean attribute of an XML element, or the default if the element or attribute is missing."""
     value = None if element is None else element.get(attribute)
     return default if value is None else value in {"1", "true"}
@@ -46,7 +46,7 @@ def _is_red(colour: Element) -> bool:
     return colour.get("indexed") in RED_INDEXES
 
 
-class Styles:
+class StyleTable:
     """The cell formats of `styles.xml`, looked up by a cell's style index."""
 
     def __init__(self, root: Element) -> None:
@@ -58,31 +58,31 @@ class Styles:
             for border in root.iterfind(f"{MAIN}borders/{MAIN}border")
         ]
         self._known = [self._read_style(one) for one in self._formats] if self._formats is not None else []
-        self._variants: dict[tuple[int, Variant], int] = {}
+        self._variants: dict[tuple[int, StyleVariant], int] = {}
 
-    def _read_style(self, element: Element) -> Style:
+    def _read_style(self, element: Element) -> CellStyle:
         number_format = element.get("numFmtId", "0")
         code = self._codes.get(number_format)
         border, alignment = int(element.get("borderId", 0)), element.find(f"{MAIN}alignment")
         fonts = self._fonts[int(element.get("fontId", 0)) :][:1]
-        return Style(
-            locked=is_on(element.find(f"{MAIN}protection"), "locked", default=True),
+        return CellStyle(
+            locked=read_bool_attribute(element.find(f"{MAIN}protection"), "locked", default=True),
             ruled=any(self._ruled[border : border + 1]),
             red=any(_is_red(font.find(f"{MAIN}color")) for font in fonts),
             date=bool(re.search("[yd]", _LITERALS.sub("", code).lower()))
             if code
             else int(number_format) in BUILT_IN_DATES,
             text=code == "@" or int(number_format) == TEXT_FORMAT,
-            wrap=is_on(alignment, "wrapText"),
-            shrink=is_on(alignment, "shrinkToFit"),
+            wrap=read_bool_attribute(alignment, "wrapText"),
+            shrink=read_bool_attribute(alignment, "shrinkToFit"),
             indent=0 if alignment is None else int(alignment.get("indent", 0)),
             size=next((float(size.get("val", 11)) for font in fonts for size in font.iterfind(f"{MAIN}sz")), 11),
         )
 
-    def __getitem__(self, index: int) -> Style:
-        return self._known[index] if index < len(self._known) else Style()
+    def __getitem__(self, index: int) -> CellStyle:
+        return self._known[index] if index < len(self._known) else CellStyle()
 
-    def add_variant(self, index: int, variant: Variant) -> int:
+    def add_variant(self, index: int, variant: StyleVariant) -> int:
         """Return the index of a format's date, wrapped, shrunk or black variant, adding the variant if needed."""
         if (index, variant) in self._variants:
             return self._variants[index, variant]

@@ -8,11 +8,11 @@ from copy import deepcopy
 from lxml import etree
 
 from mulin.engines.workbook.copies import NOT_XML
-from mulin.engines.workbook.labels import Field
-from mulin.engines.workbook.package import BadWorkbookError, Element, Package
+from mulin.engines.workbook.labels import FormCell
+from mulin.engines.workbook.package import BadWorkbookError, Element, OfficePackage
 from mulin.engines.workbook.references import Area
 from mulin.engines.workbook.sheet import PRESERVE
-from mulin.engines.workbook.slots import TICKED, Edit
+from mulin.engines.workbook.slots import TICKED, TextEdit
 
 W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 W14 = "{http://schemas.microsoft.com/office/word/2010/wordml}"
@@ -20,41 +20,41 @@ SYMBOL_BOXES = {("Wingdings", "A8"): "FE", ("Wingdings", "6F"): "FE", ("Wingding
 _WRAPPERS = {f"{W}{tag}" for tag in ("sdt", "sdtContent", "customXml", "smartTag", "hyperlink", "ins", "fldSimple")}
 
 
-def _list_children(parent: Element, *tags: str) -> Iterator[Element]:
+def _iter_unwrapped_children(parent: Element, *tags: str) -> Iterator[Element]:
     """Yield the child elements with the given tags, also inside content controls and tracked insertions."""
     for child in parent:
         if child.tag in _WRAPPERS:
-            yield from _list_children(child, *tags)
+            yield from _iter_unwrapped_children(child, *tags)
         elif child.tag in {f"{W}{tag}" for tag in tags}:
             yield child
 
 
-def _read_setting(element: Element, path: str, default: str) -> str | None:
+def _read_val_attribute(element: Element, path: str, default: str) -> str | None:
     found = element.find("/".join(f"{W}{tag}" for tag in path.split("/")))
     return None if found is None else str(found.get(f"{W}val", default))
 
 
-def _name_symbol(node: Element) -> tuple[str, str]:
+def _get_symbol_font_and_code(node: Element) -> tuple[str, str]:
     return node.get(f"{W}font", ""), node.get(f"{W}char", "")[-2:].upper()
 
 
-def _find_prompt(node: Element) -> Element:
+def _find_placeholder_mark(node: Element) -> Element:
     """Return the placeholder flag of the content control ("click here to type") that contains a node, or None."""
     control = next(node.iterancestors(f"{W}sdt"), None)
     return None if control is None else control.find(f"{W}sdtPr/{W}showingPlcHdr")
 
 
-def _read_node(node: Element) -> str:
+def _read_node_text(node: Element) -> str:
     if node.tag == f"{W}sym":
-        font, code = _name_symbol(node)
+        font, code = _get_symbol_font_and_code(node)
         ticked = code in {to for (name, _), to in SYMBOL_BOXES.items() if name == font}
         return "□" if (font, code) in SYMBOL_BOXES else TICKED if ticked else "·"
     if node.tag != f"{W}t":
         return "\t" if node.tag == f"{W}tab" else "\n"
-    return " " * len(node.text or "") if _find_prompt(node) is not None else str(node.text or "")
+    return " " * len(node.text or "") if _find_placeholder_mark(node) is not None else str(node.text or "")
 
 
-class Passage:
+class WordPassage:
     """One Word paragraph, or a cell's paragraphs; underlined spaces are `_` in `text` and spaces in `plain`."""
 
     def __init__(self, paragraphs: list[Element]) -> None:
@@ -62,30 +62,30 @@ class Passage:
         self._nodes: list[tuple[int, int, Element]] = []
         for number, paragraph in enumerate(paragraphs):
             self.text, self.plain = self.text + "\n" * bool(number), self.plain + "\n" * bool(number)
-            for run in _list_children(paragraph, "r"):
-                underlined = _read_setting(run, "rPr/u", "single") not in {None, "none"}
-                for node in _list_children(run, "t", "sym", "tab", "br"):
-                    text = _read_node(node)
+            for run in _iter_unwrapped_children(paragraph, "r"):
+                underlined = _read_val_attribute(run, "rPr/u", "single") not in {None, "none"}
+                for node in _iter_unwrapped_children(run, "t", "sym", "tab", "br"):
+                    text = _read_node_text(node)
                     self._nodes.append((len(self.text), len(self.text) + len(text), node))
                     self.plain += text
                     self.text += "_" * len(text) if underlined and node.tag == f"{W}t" and not text.strip() else text
 
-    def edit(self, edits: Sequence[Edit]) -> None:
+    def edit(self, edits: Sequence[TextEdit]) -> None:
         """Apply text edits; new text takes the format of the run that it replaces or follows."""
         touched = []
         for start, end, text in sorted(edits, reverse=True):
             inside = [(first, node) for first, last, node in self._nodes if first < end and start < last]
-            if text == TICKED and inside and _tick_symbol(inside[0][1]):
+            if text == TICKED and inside and _tick_checkbox(inside[0][1]):
                 continue
             texts = [(first, node) for first, node in inside if node.tag == f"{W}t"] or [self._find_text_node_at(start)]
             for number, (first, node) in enumerate(texts):
-                _end_prompt(node)
+                _clear_placeholder(node)
                 old = node.text or ""
                 node.text = old[: max(0, start - first)] + ("" if number else text) + old[max(0, end - first) :]
                 node.attrib.update(PRESERVE)
                 touched.append(node)
         for node in touched:
-            _break_lines(node)
+            _convert_newlines_to_breaks(node)
 
     def _find_text_node_at(self, position: int) -> tuple[int, Element]:
         """Return the text node that reaches a position, or create a new run there."""
@@ -103,18 +103,18 @@ class Passage:
         return position, etree.SubElement(run, f"{W}t")
 
 
-def _tick_symbol(node: Element) -> bool:
+def _tick_checkbox(node: Element) -> bool:
     """Tick a box's content control; return whether the box is a symbol character, which is then ticked too."""
     for control in list(node.iterancestors(f"{W}sdt"))[:1]:
         for checked in control.iterfind(f"{W}sdtPr/{W14}checkbox/{W14}checked"):
             checked.set(f"{W14}val", "1")
     if node.tag == f"{W}sym":
-        node.set(f"{W}char", node.get(f"{W}char")[:-2] + SYMBOL_BOXES[_name_symbol(node)])
+        node.set(f"{W}char", node.get(f"{W}char")[:-2] + SYMBOL_BOXES[_get_symbol_font_and_code(node)])
     return bool(node.tag == f"{W}sym")
 
 
-def _end_prompt(node: Element) -> None:
-    if (prompt := _find_prompt(node)) is not None:
+def _clear_placeholder(node: Element) -> None:
+    if (prompt := _find_placeholder_mark(node)) is not None:
         control = prompt.getparent().getparent()
         prompt.getparent().remove(prompt)
         for text in control.iter(f"{W}t"):
@@ -122,7 +122,7 @@ def _end_prompt(node: Element) -> None:
             etree.strip_elements(text.getparent(), f"{W}rStyle")  # the grey of the prompt
 
 
-def _break_lines(node: Element) -> None:
+def _convert_newlines_to_breaks(node: Element) -> None:
     node.text, *lines = NOT_XML.sub("", node.text or "").split("\n")
     for line in reversed(lines):
         node.addnext(following := etree.Element(f"{W}t", PRESERVE))
@@ -133,10 +133,10 @@ def _break_lines(node: Element) -> None:
 class WordFile:
     """A DOCX file's cells and paragraphs in reading order, each with its editable passage."""
 
-    def __init__(self, package: Package) -> None:
+    def __init__(self, package: OfficePackage) -> None:
         self.package = package
-        self.fields: list[Field] = []
-        self.passages: dict[str, Passage] = {}
+        self.fields: list[FormCell] = []
+        self.passages: dict[str, WordPassage] = {}
         self._row = 0
         settings = [package.parse(part) for part in package.list_related(package.main, "settings").values()]
         self.protected = any(
@@ -151,11 +151,11 @@ class WordFile:
 
     def _add_field(self, paragraphs: list[Element], left: int, right: int, *, framed: bool) -> None:
         key = f"p{len(self.fields) + 1}"
-        self.passages[key] = Passage(paragraphs)
-        self.fields.append(Field(key, Area(self._row, left, self._row, right), self.passages[key].text, framed))
+        self.passages[key] = WordPassage(paragraphs)
+        self.fields.append(FormCell(key, Area(self._row, left, self._row, right), self.passages[key].text, framed))
 
     def _read_blocks(self, parent: Element) -> None:
-        for block in _list_children(parent, "p", "tbl"):
+        for block in _iter_unwrapped_children(parent, "p", "tbl"):
             if block.tag == f"{W}tbl":
                 self._read_table(block)
             else:
@@ -164,15 +164,18 @@ class WordFile:
 
     def _read_table(self, table: Element) -> None:
         above: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
-        for row in _list_children(table, "tr"):
+        for row in _iter_unwrapped_children(table, "tr"):
             self._row += 1
-            left, nesting = 1 + int(_read_setting(row, "trPr/gridBefore", "0") or 0), []
-            for cell in _list_children(row, "tc"):
-                span, paragraphs = int(_read_setting(cell, "tcPr/gridSpan", "1") or 1), [*_list_children(cell, "p")]
-                if _read_setting(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
+            left, nesting = 1 + int(_read_val_attribute(row, "trPr/gridBefore", "0") or 0), []
+            for cell in _iter_unwrapped_children(row, "tc"):
+                span, paragraphs = (
+                    int(_read_val_attribute(cell, "tcPr/gridSpan", "1") or 1),
+                    [*_iter_unwrapped_children(cell, "p")],
+                )
+                if _read_val_attribute(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
                     field = self.fields[above[left]]
                     self.fields[above[left]] = field._replace(area=field.area._replace(bottom=self._row))
-                elif any(True for _ in _list_children(cell, "tbl")):
+                elif any(True for _ in _iter_unwrapped_children(cell, "tbl")):
                     nesting.append(cell)
                 elif paragraphs:
                     above[left] = len(self.fields)

@@ -8,15 +8,22 @@ from datetime import date
 from decimal import Decimal
 
 from mulin.engines.workbook.book import Saved, Workbook
-from mulin.engines.workbook.grid import DEFAULT_WIDTH, Grid
-from mulin.engines.workbook.hints import format_day, measure_text, squeeze
-from mulin.engines.workbook.labels import Place, plan_edits
-from mulin.engines.workbook.layout import Column, Problem, Reason
+from mulin.engines.workbook.grid import DEFAULT_WIDTH, SheetView
+from mulin.engines.workbook.hints import format_date_by_pattern, measure_text_width, remove_spaces_nfkc
+from mulin.engines.workbook.labels import BlankLocation, plan_blank_edits
+from mulin.engines.workbook.layout import Column, Problem, ProblemReason
 from mulin.engines.workbook.package import BadWorkbookError
-from mulin.engines.workbook.readback import check_sheet
+from mulin.engines.workbook.readback import check_saved_sheet
 from mulin.engines.workbook.references import name_cell
 from mulin.engines.workbook.sheet import CellRefusedError, Value, clear_cell
-from mulin.engines.workbook.slots import Answer, Slot, apply_edits, edit_slot, find_slots, is_placeholder
+from mulin.engines.workbook.slots import (
+    Answer,
+    TextSlot,
+    apply_text_edits,
+    build_slot_edits,
+    find_text_slots,
+    is_placeholder_text,
+)
 
 LONGEST_NUMBER = 10**11  # a longer one is shown as 1.38E+11, and beyond 15 digits loses them
 TALLEST_ROW = 409  # points
@@ -33,23 +40,23 @@ def spell_value(column: Column, value: Value) -> Value:
     if isinstance(value, str):
         return column.codes.get(value, value)
     if isinstance(value, date):
-        return format_day(value, column.date_pattern) if column.date_pattern else value
+        return format_date_by_pattern(value, column.date_pattern) if column.date_pattern else value
     return str(value) if isinstance(value, int) and abs(value) >= LONGEST_NUMBER else value
 
 
-def is_same(held: Value, wanted: Value) -> bool:
+def is_same_cell_value(held: Value, wanted: Value) -> bool:
     """Return whether a cell already holds a value, ignoring spaces, case and text versus number."""
-    return held == wanted or squeeze(str(held)).upper() == squeeze(str(wanted)).upper()
+    return held == wanted or remove_spaces_nfkc(str(held)).upper() == remove_spaces_nfkc(str(wanted)).upper()
 
 
-class Writer:
+class FormWriter:
     """The writer that fills in one copy of a spreadsheet form."""
 
     def __init__(self, data: bytes, sheet: str) -> None:
         self.book = Workbook(data)
         if (found := self.book.find_sheet(sheet)) is None:
             raise BadWorkbookError("no-table")
-        self.sheet, self.grid = found, Grid(found)
+        self.sheet, self.grid = found, SheetView(found)
         self.problems: list[Problem] = []
         # What the form came with is checked too: it must still be there, wherever it has moved.
         self.shown = {row: dict(self.grid.read_row(row)) for row in found.cells}
@@ -65,7 +72,7 @@ class Writer:
             clear_cell(self.sheet.cells[row][column])
             self.shown[row][column] = None
 
-    def record_problem(self, reason: Reason, row: int, column: int, index: int | None, value: Value) -> None:
+    def record_problem(self, reason: ProblemReason, row: int, column: int, index: int | None, value: Value) -> None:
         """Record a value that does not fit its cell, with the reason."""
         held = self.shown[row][column] if reason == "differs" else None
         self.problems.append(Problem(reason, name_cell(row, column), column, index, value, held))
@@ -90,10 +97,10 @@ class Writer:
         if value is None or value == "":
             return
         held = self.shown[row].get(number) if row in self.shown else None
-        if isinstance(held, str) and is_placeholder(held):
+        if isinstance(held, str) and is_placeholder_text(held):
             self.fill_placeholder_cell(row, number, held, given, index)
         elif held is not None:
-            if not is_same(held, value):
+            if not is_same_cell_value(held, value):
                 self.record_problem("differs", row, number, index, value)
         elif column.reserved:
             self.record_problem("locked", row, number, index, value)
@@ -106,11 +113,11 @@ class Writer:
 
     def fill_placeholder_cell(self, row: int, column: int, held: str, value: Value, index: int | None) -> None:
         """Fill in a cell's preprinted tick boxes, 年 月 日 date or line."""
-        slots = find_slots(held) or [Slot(0, len(held), "", "text")]
-        if (edits := edit_slot(held, slots[0], value)) is None:
+        slots = find_text_slots(held) or [TextSlot(0, len(held), "", "text")]
+        if (edits := build_slot_edits(held, slots[0], value)) is None:
             self.record_problem("not-a-choice", row, column, index, value)
         else:
-            self.write(row, column, apply_edits(held, edits), index)
+            self.write(row, column, apply_text_edits(held, edits), index)
 
     def fit_value(self, row: int, number: int, column: Column, value: Value) -> None:
         """Adjust a cell's format so that a value wider than its column stays readable."""
@@ -123,14 +130,14 @@ class Writer:
 
     def fit_text(self, row: int, column: int, text: str) -> None:
         """Make a long text readable on paper: a ruled cell wraps it, and a row of fixed height grows."""
-        width, length = self._widths.get(column, DEFAULT_WIDTH), measure_text(text)
+        width, length = self._widths.get(column, DEFAULT_WIDTH), measure_text_width(text)
         if length < width - 1 and "\n" not in text:
             return
         style, merge = self.sheet.read_style(row, column), self.sheet.find_merge(row, column)
         if merge:
             width = sum(self._widths.get(one, DEFAULT_WIDTH) for one in range(column, merge.right + 1))
         room = max(2.0, width * 11 / style.size - 0.5)
-        lines = sum(math.ceil(measure_text(line) / room) or 1 for line in text.split("\n"))
+        lines = sum(math.ceil(measure_text_width(line) / room) or 1 for line in text.split("\n"))
         if lines == 1 or not style.ruled or style.shrink or (merge and merge.bottom > merge.top):
             return
         if text.isascii() and not style.wrap and length < 1.5 * room:
@@ -141,16 +148,16 @@ class Writer:
         if (height or merge) and needed > (height or 0):
             self.sheet.set_height(row, needed)
 
-    def fill_blanks(self, places: Sequence[Place], values: Mapping[str, Answer]) -> None:
+    def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
         """Write into the lines and labelled cells of the sheet."""
-        edits, problems = plan_edits(places, values)
+        edits, problems = plan_blank_edits(places, values)
         self.problems += problems
         for place in places:
             for field in place.fields:
                 if field.key not in edits:
                     continue
                 row, column = field.area[:2]
-                text, value = apply_edits(field.text, edits.pop(field.key)), values.get(place.blank.key)
+                text, value = apply_text_edits(field.text, edits.pop(field.key)), values.get(place.blank.key)
                 alone = len(place.fields) == 1 and not field.text.strip()
                 real = isinstance(value, date) and self.sheet.read_style(row, column).date
                 short = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
@@ -162,5 +169,5 @@ class Writer:
     def save(self) -> Saved:
         """Save the file, and return it after checking that it reads back as written."""
         saved = self.book.save()
-        check_sheet(saved.data, self.sheet, self.shown)
+        check_saved_sheet(saved.data, self.sheet, self.shown)
         return saved

@@ -48,7 +48,7 @@ from mulin.core.records import search as index
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.typed import normalize_input
-from mulin.engines.text.questions import loosen_question
+from mulin.engines.text.questions import broaden_search_question
 from mulin.portal.addresses import PAGES
 from mulin.portal.search.query import Cells, SearchSource
 
@@ -151,7 +151,7 @@ def _search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
         .alias(bare=phones.build_phone_digits_expression("phone"))
     )
     named = _match_words_or_phone(words, "name", "name_en", "phone", phone="phone") | _match_words_or_phone(
-        loosen_question(words), "name"
+        broaden_search_question(words), "name"
     )
     return gate.filter_visible(rows.filter(named), viewer, "search")
 

@@ -35,8 +35,8 @@ from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse_register_number
 from mulin.core.typed import normalize_input
-from mulin.engines.text.questions import loosen_question, read_question
-from mulin.engines.text.showing import Piece, excerpt
+from mulin.engines.text.questions import broaden_search_question, parse_search_question
+from mulin.engines.text.showing import ExcerptPart, build_search_excerpt
 from mulin.engines.text.tokens import normal
 from mulin.portal.addresses import get_thread_link
 from mulin.portal.search.query import SearchSource, search_all_sources
@@ -56,8 +56,8 @@ class SearchHit:
     """One displayed search result: its URL, highlighted heading and text, and details shown beside it."""
 
     url: str
-    head: Sequence[Piece]
-    text: Sequence[Piece] = ()
+    head: Sequence[ExcerptPart]
+    text: Sequence[ExcerptPart] = ()
     beside: Sequence[str] = ()
     person: Person | None = None  # whom 拨打 beside it rings
     phone: str = ""
@@ -85,7 +85,7 @@ def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 def _build_matter_hit(row: Matter, words: Sequence[str]) -> SearchHit:
     beside = (row.thread.number, row.holder.title, day(row.opened_at))
     url = reverse("voice:matter_desk", args=[row.thread.number])
-    return SearchHit(url, excerpt(row.title, words), excerpt(row.description, words), beside)
+    return SearchHit(url, build_search_excerpt(row.title, words), build_search_excerpt(row.description, words), beside)
 
 
 def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
@@ -114,7 +114,7 @@ def _build_voice_hit(row: Voice, words: Sequence[str]) -> SearchHit:
     said = voice_search.join_search_text(row.words.text, row.where, *(one.words.text for one in row.corrections.all()))
     beside = (row.staff_state, row.staff_channel, str(row.place.title), day(row.heard_at))
     url = reverse("voice:voice_desk", args=[row.thread.number])
-    return SearchHit(url, [Piece(row.thread.number, found=False)], excerpt(said, words), beside)
+    return SearchHit(url, [ExcerptPart(row.thread.number, found=False)], build_search_excerpt(said, words), beside)
 
 
 def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
@@ -123,7 +123,11 @@ def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
 
 def _build_person_hit(row: Person, words: Sequence[str]) -> SearchHit:
     return SearchHit(
-        reverse("people:person", args=[row.uuid]), excerpt(row.name, words), (), (str(row.place.title),), person=row
+        reverse("people:person", args=[row.uuid]),
+        build_search_excerpt(row.name, words),
+        (),
+        (str(row.place.title),),
+        person=row,
     )
 
 
@@ -160,7 +164,7 @@ def _find_url_for_number(words: str, viewer: Viewer, *, works: bool) -> str:
 
 
 def _list_spellings(words: str) -> list[str]:
-    return [way for ways in read_question(words) for way in ways]
+    return [way for ways in parse_search_question(words) for way in ways]
 
 
 def _search_staff_section(
@@ -190,7 +194,13 @@ def _search_other_sources(
     for code, source in {source.code: source for source in sources}.items():
         rows = found.get(code, [])[start:]
         hits = [
-            SearchHit(row.url, excerpt(row.head, marked), excerpt(row.text, marked), row.beside, phone=row.phone)
+            SearchHit(
+                row.url,
+                build_search_excerpt(row.head, marked),
+                build_search_excerpt(row.text, marked),
+                row.beside,
+                phone=row.phone,
+            )
             for row in rows[:count]
         ]
         shown.append(SectionResults(source, hits, len(rows) > count))
@@ -231,7 +241,9 @@ def show_search_results(request: Request) -> HttpResponse:
     else:
         shown = _search_all_sections(sections, sources, request, words)
         # Nothing was found: try once more with a looser form of the query, if it differs.
-        if not shown and read_question(looser := loosen_question(words)) != read_question(words):
+        if not shown and parse_search_question(looser := broaden_search_question(words)) != parse_search_question(
+            words
+        ):
             shown, meant = _search_all_sections(sections, sources, request, looser), looser
     context = {
         "words": words,

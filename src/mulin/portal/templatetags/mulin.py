@@ -29,7 +29,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.readback import only_awaits_confirmation
 from mulin.core.records.calendar import list_years_without_holidays
 from mulin.core.records.numbering import PATTERN as NUMBER
-from mulin.engines.text.showing import Piece
+from mulin.engines.text.showing import ExcerptPart
 
 register = template.Library()
 BEGINNING = date(2000, 1, 1)  # stored as the first day of the rules that Mulin comes with
@@ -260,7 +260,7 @@ def numbers(text: str) -> SafeString:
 
 
 @register.filter
-def marked(pieces: Iterable[Piece]) -> SafeString:
+def marked(pieces: Iterable[ExcerptPart]) -> SafeString:
     """Render a search excerpt with the matching words highlighted."""
     said = ((conditional_escape(piece.text), piece.found) for piece in pieces)
     return mark_safe("".join(f"<mark>{text}</mark>" if found else text for text, found in said))

@@ -15,16 +15,16 @@ from pathlib import Path
 from zoneinfo import ZoneInfo
 
 from mulin.project.backup import order
-from mulin.project.backup.refusals import Unusable, why
+from mulin.project.backup.refusals import Unusable, describe_system_error
 
 ZONE = ZoneInfo("Asia/Shanghai")
 NAME = re.compile(r"\d{8}T\d{6}Z")
-FORM = "%Y%m%dT%H%M%SZ"
+NAME_FORMAT = "%Y%m%dT%H%M%SZ"
 MANIFEST = "manifest.json"
 
 
 @dataclass(frozen=True)
-class Rule:
+class BackupRetention:
     """The backup retention rule: how many daily and weekly sets are kept, and how many days of keys files.
 
     The last set of each day and week is the one kept. An erased text can be read from backups until the
@@ -37,7 +37,7 @@ class Rule:
     keys: int = 3
 
     @classmethod
-    def parse_setting(cls, text: str) -> Rule:
+    def parse_setting(cls, text: str) -> BackupRetention:
         """Parse a MULIN_BACKUP_KEEP value such as `14,8,3` into a retention rule.
 
         Raises
@@ -53,48 +53,48 @@ class Rule:
         return cls(*(int(part) for part in parts.groups()))
 
 
-def name_of(moment: datetime) -> str:
+def format_set_name(moment: datetime) -> str:
     """Format a timestamp as the folder name of a backup set."""
-    return moment.astimezone(UTC).strftime(FORM)
+    return moment.astimezone(UTC).strftime(NAME_FORMAT)
 
 
-def moment_of(name: str) -> datetime:
+def parse_set_name(name: str) -> datetime:
     """Parse the folder name of a backup set into its creation time."""
-    return datetime.strptime(name, FORM).replace(tzinfo=UTC)
+    return datetime.strptime(name, NAME_FORMAT).replace(tzinfo=UTC)
 
 
-def _day(moment: datetime) -> date:
+def _to_local_date(moment: datetime) -> date:
     return moment.astimezone(ZONE).date()
 
 
-def kept_sets(moments: Iterable[datetime], rule: Rule, now: datetime) -> set[datetime]:
+def select_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the backup sets to keep: all of today, the last of each retained day and week, and the newest.
 
     Examples
     --------
     >>> day = lambda n, hour=1: datetime(2026, 3, n, hour, tzinfo=UTC)
-    >>> kept = kept_sets([day(n) for n in range(1, 31)], Rule(daily=2, weekly=3), day(30, 2))
+    >>> kept = select_sets_to_keep([day(n) for n in range(1, 31)], BackupRetention(daily=2, weekly=3), day(30, 2))
     >>> sorted(moment.day for moment in kept)
     [22, 29, 30]
     """
-    today = _day(now)
+    today = _to_local_date(now)
     ordered = sorted(moments)
-    last_of_day = {_day(moment): moment for moment in ordered}
+    last_of_day = {_to_local_date(moment): moment for moment in ordered}
     monday = today - timedelta(days=today.weekday())
     last_of_week = {day - timedelta(days=day.weekday()): moment for day, moment in sorted(last_of_day.items())}
     kept = {moment for day, moment in last_of_day.items() if today - day < timedelta(days=rule.daily)}
     kept |= {moment for week, moment in last_of_week.items() if monday - week < timedelta(weeks=rule.weekly)}
-    return kept | {moment for moment in ordered if _day(moment) >= today} | set(ordered[-1:])
+    return kept | {moment for moment in ordered if _to_local_date(moment) >= today} | set(ordered[-1:])
 
 
-def kept_keys(moments: Iterable[datetime], rule: Rule, now: datetime) -> set[datetime]:
+def select_keys_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the keys files to keep: those within the retention period, and always the newest."""
     ordered = sorted(moments)
     return {moment for moment in ordered if now - moment < timedelta(days=rule.keys)} | set(ordered[-1:])
 
 
 @dataclass(frozen=True)
-class Shelf:
+class BackupFolder:
     """A folder of backup sets and keys files."""
 
     root: Path
@@ -122,11 +122,13 @@ class Shelf:
 
     def next_sequence(self, now: datetime) -> int:
         """Return the sequence number for a new backup set, higher than that of every existing set."""
-        return max([order.milliseconds(now), *(rank.sequence + 1 for _first, rank in self._rank_sets().values())])
+        return max(
+            [order.to_epoch_milliseconds(now), *(rank.sequence + 1 for _first, rank in self._rank_sets().values())]
+        )
 
-    def _rank_sets(self) -> dict[Path, tuple[str, order.Rank]]:
+    def _rank_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
         return {
-            path.parent: order.peek(path)
+            path.parent: order.read_manifest_rank(path)
             for path in self.sets.glob(f"*/{MANIFEST}")
             if NAME.fullmatch(path.parent.name)
         }
@@ -151,7 +153,7 @@ class Shelf:
             handle = os.open(self.root / ".lock", os.O_RDWR | os.O_CREAT, 0o600)
         except OSError as error:
             raise Unusable(
-                f"备份的地方 {self.root} 写不进去：{why(error)}。 "
+                f"备份的地方 {self.root} 写不进去：{describe_system_error(error)}。 "
                 f"The backup folder cannot be written ({error.strerror})."
             ) from error
         try:
@@ -169,7 +171,9 @@ class Shelf:
         for half in [*self.sets.glob(".making-*"), *self.keys.glob(".making-*")]:
             shutil.rmtree(half, ignore_errors=True) if half.is_dir() else half.unlink()
 
-    def prune_expired(self, rule: Rule, now: datetime, *, spare: str = "", newer_keys: Path | None = None) -> list[str]:
+    def prune_expired(
+        self, rule: BackupRetention, now: datetime, *, spare: str = "", newer_keys: Path | None = None
+    ) -> list[str]:
         """Delete the sets and keys files that the retention rule no longer keeps; return their names.
 
         The newest set, the one made last and the one named by `spare` stay with their keys, whatever the
@@ -179,17 +183,17 @@ class Shelf:
         gone: list[str] = []
         complete = self.list_complete_sets()
         names = [spare, *(one.name for one in [*complete[-1:], self.find_last_made_set()] if one)]
-        needed = {moment_of(name) for name in names if name}
-        sets = {moment_of(one.name): one for one in complete}
-        for moment in sorted(sets.keys() - kept_sets(sets, rule, now) - needed):
+        needed = {parse_set_name(name) for name in names if name}
+        sets = {parse_set_name(one.name): one for one in complete}
+        for moment in sorted(sets.keys() - select_sets_to_keep(sets, rule, now) - needed):
             going = sets[moment].with_name(f".making-{sets[moment].name}")
             sets[moment].rename(going)  # half-removed is never taken for a set
             shutil.rmtree(going)
             gone.append(sets[moment].name)
-        keys = {moment_of(one.name.split(".")[0]): one for one in self.list_keys_files()}
-        kept = kept_keys(keys, rule, now)
+        keys = {parse_set_name(one.name.split(".")[0]): one for one in self.list_keys_files()}
+        kept = select_keys_to_keep(keys, rule, now)
         if newer_keys:
-            needed = {moment_of(newer_keys.name.split(".")[0])}
+            needed = {parse_set_name(newer_keys.name.split(".")[0])}
         if needed & keys.keys():  # keys dated ahead by a wrong clock would keep erased texts readable until that day
             kept = {moment for moment in kept if moment - now < timedelta(days=1)}
         for moment in sorted(keys.keys() - kept - needed):
@@ -199,7 +203,7 @@ class Shelf:
 
 
 @contextmanager
-def scratch(home: Path) -> Iterator[Path]:
+def open_scratch_folder(home: Path) -> Iterator[Path]:
     """Yield a private temporary folder for unencrypted copies, and delete it afterwards.
 
     Each run locks its own folder. An unlocked folder was left by a killed run and is deleted first.

@@ -12,14 +12,14 @@ from datetime import datetime
 from pathlib import Path
 
 from mulin.project.backup import manifest, opening, order
-from mulin.project.backup.backup_folder import MANIFEST, Shelf
-from mulin.project.backup.making import FILES, Made
-from mulin.project.backup.refusals import Unusable, why
-from mulin.project.backup.status import Plan
-from mulin.project.backup.streams import chunks, store, sync_folder
+from mulin.project.backup.backup_folder import MANIFEST, BackupFolder
+from mulin.project.backup.making import FILES, BackupResult
+from mulin.project.backup.refusals import Unusable, describe_system_error
+from mulin.project.backup.status import BackupSettings
+from mulin.project.backup.streams import read_file_chunks, sync_folder, write_backup_part
 
 
-def send(made: Made, plan: Plan, *, now: datetime) -> list[Path]:
+def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: datetime) -> list[Path]:
     """Copy a new backup set and its keys file to the configured secondary locations; return the copies.
 
     Raises
@@ -28,74 +28,74 @@ def send(made: Made, plan: Plan, *, now: datetime) -> list[Path]:
         A place is missing, full or another street's. The other place has been served all the same.
     """
     copies, failures = [], []
-    for root, copy in ((plan.keys_copy, _copy_keys), (plan.sets_copy, _copy_set)):
+    for root, copy in ((plan.keys_copy, _copy_backup_keys), (plan.sets_copy, _copy_backup_set)):
         if root is None:
             continue
-        shelf = Shelf(root)
+        shelf = BackupFolder(root)
         try:
-            _need_usable(shelf, made)
+            _require_usable_mirror(shelf, made)
             with shelf.lock_folder():
-                if copy is _copy_set:  # makes room; old keys go only once the new ones are there
+                if copy is _copy_backup_set:  # makes room; old keys go only once the new ones are there
                     shelf.prune_expired(plan.rule, now, spare=made.folder.name)
                 copies.append(copy(made, shelf))
                 shelf.prune_expired(plan.rule, now, spare=made.folder.name)
         except (OSError, Unusable) as error:
             failures.append(
-                f"备份做好了，但是没有抄到 {root}：{why(error) or error} The backup was made, but not copied there."
+                f"备份做好了，但是没有抄到 {root}：{describe_system_error(error) or error} The backup was made, but not copied there."
             )
     if failures:
         raise Unusable("\n".join(dict.fromkeys(failures)))
     return copies
 
 
-def send_keys(keys: Path, plan: Plan, *, now: datetime) -> None:
+def copy_keys_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> None:
     """Copy a keys file written without a set to its secondary location, and prune both such locations."""
-    if plan.keys_copy and Shelf(plan.keys_copy).keys.is_dir():
-        shelf = Shelf(plan.keys_copy)
+    if plan.keys_copy and BackupFolder(plan.keys_copy).keys.is_dir():
+        shelf = BackupFolder(plan.keys_copy)
         with shelf.lock_folder():
-            shelf.prune_expired(plan.rule, now, newer_keys=_store_keys(keys, shelf))
-    if plan.sets_copy and plan.sets_copy != plan.keys_copy and Shelf(plan.sets_copy).sets.is_dir():
-        with Shelf(plan.sets_copy).lock_folder():
-            Shelf(plan.sets_copy).prune_expired(plan.rule, now)
+            shelf.prune_expired(plan.rule, now, newer_keys=_copy_keys_file(keys, shelf))
+    if plan.sets_copy and plan.sets_copy != plan.keys_copy and BackupFolder(plan.sets_copy).sets.is_dir():
+        with BackupFolder(plan.sets_copy).lock_folder():
+            BackupFolder(plan.sets_copy).prune_expired(plan.rule, now)
 
 
-def _need_usable(shelf: Shelf, made: Made) -> None:
+def _require_usable_mirror(shelf: BackupFolder, made: BackupResult) -> None:
     if not shelf.root.is_dir():
         raise Unusable("没有这个文件夹，请看盘挂上了没有。 No such folder: is the disk mounted?")
     if shelf.sets == made.folder.parent:
         raise Unusable("这就是备份自己的文件夹，请另指一处。 This is the backup folder itself.")
-    if {order.peek(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {"", made.manifest.first}:
+    if {order.read_manifest_rank(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {"", made.manifest.first}:
         raise Unusable("那里放着别的街道的备份，请各用一个文件夹。 It holds the backups of another installation.")
 
 
-def _copy_keys(made: Made, shelf: Shelf) -> Path:
-    return _store_keys(made.keys, shelf)
+def _copy_backup_keys(made: BackupResult, shelf: BackupFolder) -> Path:
+    return _copy_keys_file(made.keys, shelf)
 
 
-def _store_keys(keys: Path, shelf: Shelf) -> Path:
+def _copy_keys_file(keys: Path, shelf: BackupFolder) -> Path:
     partial, target = shelf.keys / f".making-{keys.name}", shelf.keys / keys.name
-    manifest.need_part(partial, *store(partial, chunks(keys), None))
+    manifest.require_intact_file(partial, *write_backup_part(partial, read_file_chunks(keys), None))
     partial.replace(target)
     sync_folder(shelf.keys)
     return target
 
 
-def _copy_set(made: Made, shelf: Shelf) -> Path:
+def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
     partial, target = shelf.sets / f".making-{made.folder.name}", shelf.sets / made.folder.name
     earlier = shelf.find_last_made_set()
     partial.mkdir(mode=0o700)
-    store(partial / MANIFEST, chunks(made.folder / MANIFEST), None)
+    write_backup_part(partial / MANIFEST, read_file_chunks(made.folder / MANIFEST), None)
     parts = [(part.name, part.size, part.sha256) for part in made.manifest.parts]
-    parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.listed(made.folder)]
+    parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_set_attachments(made.folder)]
     for name, size, sha in parts:
         (partial / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if earlier is not None and name.startswith(f"{FILES}/"):
             with suppress(OSError, Unusable):  # new, damaged, or a file system without hard links
-                manifest.need_part(earlier / name, size, sha)
+                manifest.require_intact_file(earlier / name, size, sha)
                 os.link(earlier / name, partial / name)
                 continue
-        store(partial / name, chunks(made.folder / name), None)
-        manifest.need_part(partial / name, size, sha)
+        write_backup_part(partial / name, read_file_chunks(made.folder / name), None)
+        manifest.require_intact_file(partial / name, size, sha)
     # The copy gets its real name last, so an interrupted copy is never taken for a set.
     partial.rename(target)
     sync_folder(shelf.sets)

@@ -18,15 +18,17 @@ from django.db import connection
 
 from mulin.project import storage_settings
 from mulin.project.backup import opening
-from mulin.project.backup.backup_folder import Shelf, scratch
-from mulin.project.backup.manifest import read
+from mulin.project.backup.backup_folder import BackupFolder, open_scratch_folder
+from mulin.project.backup.manifest import read_manifest
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.status import Drill, write_drill
+from mulin.project.backup.status import DrillResult, save_drill_result
 
 PARTS, RESTORE, COUNTS, VERIFY, SIGN_IN = "sha256", "restore", "counts and heads", "verify", "sign-in"
 
 
-def drill(shelf: Shelf, *, now: datetime, identity: Path | None = None, name: str = "") -> Drill:
+def run_restore_drill(
+    shelf: BackupFolder, *, now: datetime, identity: Path | None = None, name: str = ""
+) -> DrillResult:
     """Restore the newest or the named backup set, smoke-test and discard the copy, and save the result.
 
     Raises
@@ -40,36 +42,36 @@ def drill(shelf: Shelf, *, now: datetime, identity: Path | None = None, name: st
     if not sets:
         raise Unusable("还没有备份，先运行 mulin backup。 There is no backup yet: run mulin backup first.")
     began = time.monotonic()
-    checked, wrong = _tried(sets[-1], identity)
-    done = Drill(sets[-1].name, now, time.monotonic() - began, tuple(checked), tuple(wrong))
-    write_drill(shelf.root, done)
+    checked, wrong = _try_restore(sets[-1], identity)
+    done = DrillResult(sets[-1].name, now, time.monotonic() - began, tuple(checked), tuple(wrong))
+    save_drill_result(shelf.root, done)
     return done
 
 
-def _tried(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
+def _try_restore(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
     """Restore a backup set in a subprocess and smoke-test it; return the checks made and the problems found."""
     try:
-        closed = read(folder)
-        _files, damaged = opening.checked(folder, closed)
+        closed = read_manifest(folder)
+        _files, damaged = opening.check_set_integrity(folder, closed)
     except Unusable as no:
         return [], [str(no)]
     if damaged or (closed.recipient and identity is None):  # the server cannot read what it sealed
         return [PARTS], damaged[:20]
-    with scratch(settings.HOME) as plain, _elsewhere(closed.schema) as database:
+    with open_scratch_folder(settings.HOME) as plain, _create_scratch_database(closed.schema) as database:
         home = plain / "home"
         env = {
             **os.environ,
             "MULIN_HOME": str(home),
             "MULIN_FILMS": "",
-            **dict.fromkeys(storage_settings.NAMES, ""),
+            **dict.fromkeys(storage_settings.S3_VARIABLES, ""),
             **database,
         }  # the proxy's folder and the object store are the living installation's
         command = [sys.executable, "-m", "mulin", "restore", str(folder), "--to-home", str(home), "--without-films"]
         command += ["--identity", str(identity)] if identity else []
-        told = _run(command, env)
+        told = _run_subprocess(command, env)
         if told.returncode:
             return [PARTS], [line for line in told.stderr.splitlines() if line.strip()][-20:] or ["restore"]
-        told = _run([sys.executable, "-m", "mulin.project.backup.looking"], env)
+        told = _run_subprocess([sys.executable, "-m", "mulin.project.backup.looking"], env)
         if told.returncode:
             return [PARTS, RESTORE, COUNTS, VERIFY], [told.stderr.strip()[-400:]]
     seen = json.loads(told.stdout)
@@ -77,12 +79,12 @@ def _tried(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
     return [PARTS, RESTORE, COUNTS, VERIFY, *signed, *seen["pages"].values()], seen["wrong"]
 
 
-def _run(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
+def _run_subprocess(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, env=env, capture_output=True, text=True, check=False)  # noqa: S603 - ourselves
 
 
 @contextmanager
-def _elsewhere(schema: str) -> Iterator[dict[str, str]]:
+def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
     """Yield environment variables for an empty database: a new SQLite file or PostgreSQL database."""
     if connection.vendor == "sqlite":
         yield {"DATABASE_URL": ""}
@@ -101,7 +103,7 @@ def _elsewhere(schema: str) -> Iterator[dict[str, str]]:
                 for (old,) in cursor.fetchall():
                     pid = int(old.rpartition("_")[2])
                     cursor.execute("SELECT pg_try_advisory_xact_lock(0, %s)", [pid])
-                    if cursor.fetchone()[0] and (not _alive(pid) or old == name):
+                    if cursor.fetchone()[0] and (not _is_process_alive(pid) or old == name):
                         cursor.execute(f'DROP DATABASE IF EXISTS "{old}" WITH (FORCE)')
                 cursor.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
             except Exception as error:
@@ -119,5 +121,5 @@ def _elsewhere(schema: str) -> Iterator[dict[str, str]]:
         own.close()
 
 
-def _alive(pid: int) -> bool:
+def _is_process_alive(pid: int) -> bool:
     return Path(f"/proc/{pid}").exists()

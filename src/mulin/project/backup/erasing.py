@@ -22,22 +22,22 @@ from mulin.core.records.models import Attachment, Entry, Sealed, SealKey, Thread
 from mulin.core.records.sealed import erase_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
-from mulin.project.backup.keys_file import Keys, rolled
+from mulin.project.backup.keys_file import KeysFile, rolled
 
-BY = Viewer(ref="system", name="系统", grants=(Grant("voice.record"),))
+SYSTEM_VIEWER = Viewer(ref="system", name="系统", grants=(Grant("voice.record"),))
 BATCH = 500
 
 
-def erase_again(keys: Keys, *, now: datetime, wrong: list[str]) -> int:
+def replay_erasures(keys: KeysFile, *, now: datetime, wrong: list[str]) -> int:
     """Erase from the restored database everything erased as of the keys file; return the number of items.
 
     The register records the erasure of these texts and files, as it did the first time.
     """
-    count = _people(keys, now, wrong)
-    count += _texts(keys, now)
-    count += _files(keys, now)
-    rows = _rows(keys, wrong)
-    count += rows + _fields(keys)
+    count = _erase_people(keys, now, wrong)
+    count += _erase_sealed_texts(keys, now)
+    count += _erase_attachments(keys, now)
+    rows = _erase_rows(keys, wrong)
+    count += rows + _blank_personal_fields(keys)
     if rows:  # the index does not follow deleted rows by itself
         search.rebuild_search_index()
     vacuum.optimize_fts_tables()
@@ -45,40 +45,40 @@ def erase_again(keys: Keys, *, now: datetime, wrong: list[str]) -> int:
     return count
 
 
-def _missing(model: Any, keys: Keys) -> set[UUID]:
+def _find_erased_uuids(model: Any, keys: KeysFile) -> set[UUID]:
     """Return the uuids of a model's restored rows that the keys file no longer lists."""
     living = keys.living.get(get_stored_label(model))
     return set() if living is None else set(model._base_manager.values_list("uuid", flat=True)) - living  # noqa: SLF001
 
 
-def _named(rows: QuerySet[Any], names: set[UUID]) -> Iterator[Any]:
+def _fetch_by_uuids(rows: QuerySet[Any], names: set[UUID]) -> Iterator[Any]:
     """Yield the rows with the given uuids, querying in batches."""
     listed = sorted(names)
     for start in range(0, len(listed), BATCH):
         yield from rows.filter(uuid__in=listed[start : start + BATCH])
 
 
-def _people(keys: Keys, now: datetime, wrong: list[str]) -> int:
+def _erase_people(keys: KeysFile, now: datetime, wrong: list[str]) -> int:
     """Erase every person that the keys file no longer lists, as if on the person's own request."""
-    gone = _missing(Person, keys)
-    for person in _named(Person.with_guests.all(), gone):
+    gone = _find_erased_uuids(Person, keys)
+    for person in _fetch_by_uuids(Person.with_guests.all(), gone):
         try:
-            erase_person(person=person, by=BY, now=now)
+            erase_person(person=person, by=SYSTEM_VIEWER, now=now)
         except Refusal as no:
             wrong.append(f"居民登记 {person.uuid}:{no} Erased since, could not be erased again.")
     return len(gone)
 
 
-def _files(keys: Keys, now: datetime) -> int:
+def _erase_attachments(keys: KeysFile, now: datetime) -> int:
     """Erase attachments deleted since the backup, oldest first, so photos go before newspapers showing them."""
-    gone = _missing(Attachment, keys)
-    rows = _named(Attachment.objects.select_related("thread"), gone)
+    gone = _find_erased_uuids(Attachment, keys)
+    rows = _fetch_by_uuids(Attachment.objects.select_related("thread"), gone)
     for row in sorted(rows, key=lambda row: row.pk):
-        attachments.delete_attachment(row, by=BY, now=now)
+        attachments.delete_attachment(row, by=SYSTEM_VIEWER, now=now)
     return len(gone)
 
 
-def _texts(keys: Keys, now: datetime) -> int:
+def _erase_sealed_texts(keys: KeysFile, now: datetime) -> int:
     """Repeat withdrawals of reports, and shred sealed texts that have no key but are not yet marked erased."""
     known = set(SealKey.objects.values_list("sealed__uuid", flat=True))
     gone = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - known
@@ -86,17 +86,17 @@ def _texts(keys: Keys, now: datetime) -> int:
     taken_back = sorted(set(there.values_list("uuid", flat=True)) & keys.withdrawn)
     withdrawn = [there.select_related("thread", "words").get(uuid=name) for name in taken_back]
     for voice in withdrawn:
-        intake.withdraw_voice(number=voice.thread.number, by=BY, now=now, forget=voice.words.uuid in gone)
-    silent = {row.uuid: row for row in _named(Sealed.objects.filter(shredded_at=None), gone)}
-    with write_to_register(by=BY, now=now) as writer:
-        for thread, names in _said(set(silent)).items():
+        intake.withdraw_voice(number=voice.thread.number, by=SYSTEM_VIEWER, now=now, forget=voice.words.uuid in gone)
+    silent = {row.uuid: row for row in _fetch_by_uuids(Sealed.objects.filter(shredded_at=None), gone)}
+    with write_to_register(by=SYSTEM_VIEWER, now=now) as writer:
+        for thread, names in _group_sealed_by_thread(set(silent)).items():
             writer.add_entry(thread, "redacted", {"sealed": sorted(str(name) for name in names)})
         for row in silent.values():
             erase_sealed_text(row, now=now)
     return len(gone) + sum(voice.words.uuid not in gone for voice in withdrawn)
 
 
-def _said(names: set[UUID]) -> dict[Thread, set[UUID]]:
+def _group_sealed_by_thread(names: set[UUID]) -> dict[Thread, set[UUID]]:
     """Group sealed texts' uuids by the threads whose register entries refer to them."""
     found: dict[Thread, set[UUID]] = {}
     if not names:
@@ -109,18 +109,18 @@ def _said(names: set[UUID]) -> dict[Thread, set[UUID]]:
     return found
 
 
-def _rows(keys: Keys, wrong: list[str]) -> int:
+def _erase_rows(keys: KeysFile, wrong: list[str]) -> int:
     """Delete rows that the keys file no longer lists, retrying protected rows after their dependants are gone."""
     left: dict[Any, set[UUID]] = {}
     for model in rolled():
-        gone = _missing(model, keys)
+        gone = _find_erased_uuids(model, keys)
         if gone:
             left[model] = gone
     count, moving = sum(len(names) for names in left.values()), True
     while left and moving:
         moving = False
         for model in list(left):
-            if _delete(model, left[model]):
+            if _try_delete_rows(model, left[model]):
                 del left[model]
                 moving = True
     wrong += [
@@ -130,7 +130,7 @@ def _rows(keys: Keys, wrong: list[str]) -> int:
     return count
 
 
-def _delete(model: Any, names: set[UUID]) -> bool:
+def _try_delete_rows(model: Any, names: set[UUID]) -> bool:
     """Delete rows by uuid; return False and delete none if a foreign key protects any of them."""
     listed = sorted(names)
     try:
@@ -143,7 +143,7 @@ def _delete(model: Any, names: set[UUID]) -> bool:
     return True
 
 
-def _fields(keys: Keys) -> int:
+def _blank_personal_fields(keys: KeysFile) -> int:
     """Blank the personal fields that were emptied since the backup."""
     count = 0
     for field, names in keys.emptied.items():

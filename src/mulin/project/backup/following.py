@@ -9,16 +9,16 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.project.backup import making, status
-from mulin.project.backup.backup_folder import Shelf, moment_of
-from mulin.project.backup.copies import send_keys
+from mulin.project.backup.backup_folder import BackupFolder, parse_set_name
+from mulin.project.backup.copies import copy_keys_to_mirror
 
 
-def follow_other_servers(now: datetime) -> None:
+def refresh_local_backup_keys(now: datetime) -> None:
     """Write a new keys file and prune the local backup folder, once after each backup by another server."""
-    plan = status.plan()
-    shelf, newest = Shelf(plan.root), status.last_backup()
+    plan = status.read_backup_settings()
+    shelf, newest = BackupFolder(plan.root), status.find_latest_backup()
     if not plan.on or newest is None or not newest.server or not shelf.list_complete_sets():
         return
-    written = [moment_of(path.name.split(".")[0]) for path in shelf.list_keys_files()]
-    if newest.at <= now and all(moment < moment_of(newest.name) for moment in written):
-        send_keys(making.make_keys(shelf, plan.rule, now=now, recipient=plan.recipient), plan, now=now)
+    written = [parse_set_name(path.name.split(".")[0]) for path in shelf.list_keys_files()]
+    if newest.at <= now and all(moment < parse_set_name(newest.name) for moment in written):
+        copy_keys_to_mirror(making.create_keys_file(shelf, plan.rule, now=now, recipient=plan.recipient), plan, now=now)

@@ -16,20 +16,20 @@ from mulin.project.backup import unfinished
 from mulin.project.backup.refusals import Unusable
 
 
-def set_aside() -> dict[str, Any] | None:
+def detach_store_settings() -> dict[str, Any] | None:
     """Return the object store's configuration, if any, and blank it in the environment before settings load."""
-    entry = storage_settings.read_storage(os.environ)
+    entry = storage_settings.build_storage_settings(os.environ)
     if entry is storage_settings.FILE_SYSTEM:
         return None
-    os.environ.update(dict.fromkeys(storage_settings.NAMES, ""))
+    os.environ.update(dict.fromkeys(storage_settings.S3_VARIABLES, ""))
     return entry
 
 
-def _open(entry: dict[str, Any]) -> storage.Backend:
+def _open_object_store(entry: dict[str, Any]) -> storage.Backend:
     return cast("storage.Backend", storages.create_storage(entry))
 
 
-def need_empty(entry: dict[str, Any] | None) -> None:
+def require_empty_store(entry: dict[str, Any] | None) -> None:
     """Require an unused object store prefix: newer files would have no row, so no erasure would find them.
 
     Raises
@@ -37,17 +37,17 @@ def need_empty(entry: dict[str, Any] | None) -> None:
     Unusable
         There are files.
     """
-    if entry and (store := _open(entry)).list_files():
+    if entry and (store := _open_object_store(entry)).list_files():
         raise Unusable(
             f"{store.describe()} 里已经有文件，不会覆盖。请另给一个 MULIN_S3_PREFIX。 "
             "The object store holds files there; name a new MULIN_S3_PREFIX."
         )
 
 
-def send_files(entry: dict[str, Any] | None, work: Path) -> None:
+def upload_restored_files(entry: dict[str, Any] | None, work: Path) -> None:
     """Move the restored files into the object store; the next restore resumes an interrupted upload."""
     if entry:
         (work / unfinished.SETTLING).touch()
         names = [file.name for file in storage.list_files()]
-        copy_files(names, storage.get_storage_backend(), _open(entry), lambda *_progress: None)
+        copy_files(names, storage.get_storage_backend(), _open_object_store(entry), lambda *_progress: None)
         shutil.rmtree(work / "files", ignore_errors=True)

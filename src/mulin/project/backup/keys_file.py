@@ -28,19 +28,19 @@ from mulin.core.records import appendonly
 from mulin.project.backup import order
 from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.snapshot import KEYS, SEALED, Snapshot
-from mulin.project.backup.streams import Unsqueezed, pour, squeezed
+from mulin.project.backup.streams import GunzipWriter, gzip_chunks, read_backup_part
 
 FORMAT = 1
 WITHDRAWN = "withdrawn"
 # personal fields of rows that stay when their content goes
-PERSONAL = {
+PERSONAL_FIELDS = {
     "people.Person": ("phone", "ethnicity", "hukou_address"),
     "voice.Voice": ("speaker_name", "speaker_phone", "slip_mac", "where"),
 }
 
 
 @dataclass(frozen=True)
-class Keys:
+class KeysFile:
     """The parsed contents of a backup's keys file."""
 
     moment: datetime
@@ -65,13 +65,15 @@ def rolled() -> list[type[Model]]:
     ]
 
 
-def keys_in(snapshot: Snapshot) -> dict[UUID, bytes]:
+def read_seal_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
     """Read each sealed text's key from a database snapshot."""
     query = f"SELECT s.uuid, k.secret FROM {KEYS} k JOIN {SEALED} s ON s.id = k.sealed_id"  # noqa: S608 - own names
     return {UUID(str(name)): bytes(secret) for name, secret in snapshot.rows(query)}
 
 
-def _lines(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[dict[str, Any]]:
+def _build_keys_records(
+    snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
+) -> Iterator[dict[str, Any]]:
     yield {"app": "mulin", "format": FORMAT, **header}
     for name, secret in keys.items():
         yield {"key": [str(name), base64.b64encode(secret).decode()]}
@@ -83,7 +85,7 @@ def _lines(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) 
             continue
         names = [str(UUID(str(row[0]))) for row in snapshot.rows(f"SELECT uuid FROM {meta.db_table}")]  # noqa: S608
         yield {"model": label, "living": names}
-        for column in PERSONAL.get(label, ()):
+        for column in PERSONAL_FIELDS.get(label, ()):
             if column not in columns:
                 continue
             query = f"""SELECT uuid FROM {meta.db_table} WHERE "{column}" = ''"""  # noqa: S608
@@ -95,21 +97,21 @@ def _lines(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) 
     yield {WITHDRAWN: [str(UUID(str(row[0]))) for row in snapshot.rows(query)]}
 
 
-def written(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
+def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
     """Yield the gzipped bytes of a keys file, whose last line is the hash of all earlier lines."""
 
     def stream_lines() -> Iterator[bytes]:
         total = hashlib.sha256()
-        for line in _lines(snapshot, keys, header):
-            data = canon.dumps(line).encode() + b"\n"
+        for line in _build_keys_records(snapshot, keys, header):
+            data = canon.to_canonical_json(line).encode() + b"\n"
             total.update(data)
             yield data
-        yield canon.dumps({"end": total.hexdigest()}).encode() + b"\n"
+        yield canon.to_canonical_json({"end": total.hexdigest()}).encode() + b"\n"
 
-    return squeezed(stream_lines())
+    return gzip_chunks(stream_lines())
 
 
-def read(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) -> Keys:
+def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) -> KeysFile:
     """Read and verify a keys file, using `out` as scratch space for its plain text.
 
     Raises
@@ -120,9 +122,9 @@ def read(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) ->
     if not path.is_file():
         raise Unusable(f"没有密钥文件 {path}。 There is no such keys file; name one with --keys FILE.")
     broken = Unusable(f"密钥文件 {path.name} 不完整或者被改动过。 The keys file is cut off or was changed.")
-    unsqueezed = Unsqueezed(out)
+    unsqueezed = GunzipWriter(out)
     try:
-        pour(path, unsqueezed, identity)
+        read_backup_part(path, unsqueezed, identity)
     except zlib.error as error:
         raise broken from error
     try:
@@ -130,10 +132,10 @@ def read(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) ->
     except Unusable as cut:
         raise broken from cut
     out.seek(0)
-    return _parsed(path, out, broken)
+    return _parse_keys_lines(path, out, broken)
 
 
-def _parsed(path: Path, lines: Iterable[bytes], broken: Unusable) -> Keys:
+def _parse_keys_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> KeysFile:
     total, found, whole = hashlib.sha256(), None, False
     try:
         for line in lines:
@@ -144,11 +146,11 @@ def _parsed(path: Path, lines: Iterable[bytes], broken: Unusable) -> Keys:
                 if said["format"] > FORMAT:
                     raise Unusable(f"{path.name} 是更新的版本做的，请先升级睦邻。 Made by a newer version: upgrade.")
                 moment = datetime.fromisoformat(said["made_at"])
-                found = Keys(moment, said["first"], said["heads"], order.sequence_of(said))
+                found = KeysFile(moment, said["first"], said["heads"], order.get_backup_sequence(said))
             elif "end" in said:
                 whole = said["end"] == total.hexdigest()
             else:
-                _take(found, said)
+                _add_keys_record(found, said)
             total.update(line)
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise broken from error
@@ -157,7 +159,7 @@ def _parsed(path: Path, lines: Iterable[bytes], broken: Unusable) -> Keys:
     return found
 
 
-def _take(found: Keys, said: dict[str, Any]) -> None:
+def _add_keys_record(found: KeysFile, said: dict[str, Any]) -> None:
     if "key" in said:
         found.keys[UUID(said["key"][0])] = base64.b64decode(said["key"][1])
     elif "living" in said:

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 NONCE_BYTES = 12
 
 
-def _cipher(key: bytes, salt: bytes, name: UUID) -> ChaCha20Poly1305:
+def _build_cipher(key: bytes, salt: bytes, name: UUID) -> ChaCha20Poly1305:
     # imported here because every web process loads this module, and none needs the library
     from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305  # noqa: PLC0415
     from cryptography.hazmat.primitives.hashes import SHA256  # noqa: PLC0415
@@ -33,13 +33,13 @@ def _cipher(key: bytes, salt: bytes, name: UUID) -> ChaCha20Poly1305:
     return ChaCha20Poly1305(HKDF(SHA256(), 32, salt, b"mulin backup\0" + name.bytes).derive(key))
 
 
-def lock(text: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
+def encrypt_sealed_text(text: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
     """Encrypt one sealed text with its own key and the backup set's salt."""
     nonce = secrets.token_bytes(NONCE_BYTES)
-    return nonce + _cipher(key, salt, name).encrypt(nonce, text, None)
+    return nonce + _build_cipher(key, salt, name).encrypt(nonce, text, None)
 
 
-def unlock(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
+def decrypt_sealed_text(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
     """Decrypt one sealed text of a backup set.
 
     Raises
@@ -50,40 +50,42 @@ def unlock(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
     from cryptography.exceptions import InvalidTag  # noqa: PLC0415
 
     try:
-        return _cipher(key, salt, name).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)
+        return _build_cipher(key, salt, name).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)
     except (InvalidTag, ValueError) as error:
         raise Unusable(
             f"备份里的原话 {name} 被改动过，请换一份备份。 A sealed text in this set was changed: use another set."
         ) from error
 
 
-def _unlock_format_1(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
+def _decrypt_format_1(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
     stream = hashlib.shake_256(b"mulin backup\0" + salt + name.bytes + key).digest(len(data))
     return (int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(data), "big")
 
 
-def _plain(value: Any) -> Any:
+def _to_json_value(value: Any) -> Any:
     return value if value is None or isinstance(value, str | int) else str(value)
 
 
-def lines(snapshot: Snapshot, columns: Sequence[str], keys: dict[UUID, bytes], nonce: bytes) -> Iterator[bytes]:
+def export_sealed_rows(
+    snapshot: Snapshot, columns: Sequence[str], keys: dict[UUID, bytes], nonce: bytes
+) -> Iterator[bytes]:
     """Yield each sealed row as a JSON line with its text encrypted; a text without a key is left empty."""
     yield json.dumps(list(columns)).encode() + b"\n"
     at, text_at = columns.index("uuid"), columns.index("text")
     for row in snapshot.rows(f"SELECT {', '.join(columns)} FROM {SEALED} ORDER BY id"):  # noqa: S608 - own names
         values, name = list(row), UUID(str(row[at]))
         text, key = str(values[text_at]).encode(), keys.get(name)
-        locked = lock(text, key=key, salt=nonce, name=name) if key else b""
+        locked = encrypt_sealed_text(text, key=key, salt=nonce, name=name) if key else b""
         values[text_at] = base64.b64encode(locked).decode()
-        yield json.dumps([_plain(value) for value in values]).encode() + b"\n"
+        yield json.dumps([_to_json_value(value) for value in values]).encode() + b"\n"
 
 
-def opened(
+def decrypt_sealed_rows(
     rows: Iterable[bytes], keys: dict[UUID, bytes], manifest: Manifest
 ) -> Iterator[tuple[list[str], UUID, bytes | None, list[Any]]]:
     """Yield (columns, uuid, key, values) for each backed-up sealed row; without a key the text is empty."""
     lines, salt = iter(rows), bytes.fromhex(manifest.nonce)
-    decrypt = _unlock_format_1 if manifest.format == 1 else unlock
+    decrypt = _decrypt_format_1 if manifest.format == 1 else decrypt_sealed_text
     columns: list[str] = json.loads(next(lines))
     at, text_at = columns.index("uuid"), columns.index("text")
     for line in lines:

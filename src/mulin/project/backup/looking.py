@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from typing import Any
 
 
-def _routes(resolver: Any, before: str = "/") -> Iterator[tuple[str, str]]:
+def _list_static_urls(resolver: Any, before: str = "/") -> Iterator[tuple[str, str]]:
     """Yield (app, URL) for every URL pattern without parameters."""
     from django.urls import URLResolver  # noqa: PLC0415 - settings first
 
@@ -22,13 +22,13 @@ def _routes(resolver: Any, before: str = "/") -> Iterator[tuple[str, str]]:
         if "<" in part or "^" in part:
             continue
         if isinstance(one, URLResolver):
-            yield from _routes(one, before + part)
+            yield from _list_static_urls(one, before + part)
         elif one.callback.__module__.startswith("mulin."):
             owner = ".".join(one.callback.__module__.split(".")[1:3])
             yield owner, before + part
 
 
-def _sign_in(client: Any) -> str:
+def _sign_in_as_staff(client: Any) -> str:
     """Sign in a staff account with password and one-time code; return its uuid, or "" if none can sign in."""
     from django.db.models import Count  # noqa: PLC0415 - settings first
     from django_otp.oath import TOTP  # noqa: PLC0415
@@ -53,7 +53,7 @@ def _sign_in(client: Any) -> str:
     return str(login.uuid) if "_auth_user_id" in client.session else ""
 
 
-def look() -> dict[str, Any]:
+def run_smoke_test() -> dict[str, Any]:
     """Sign in and open one page per app; return whether sign-in worked, the pages opened and the errors."""
     from django.conf import settings  # noqa: PLC0415 - settings first
     from django.test import Client  # noqa: PLC0415
@@ -69,11 +69,11 @@ def look() -> dict[str, Any]:
         wrong.append("首页打不开。 The first page does not open.")
     from mulin.core.access.models import Login  # noqa: PLC0415
 
-    who = _sign_in(client)
+    who = _sign_in_as_staff(client)
     if not who and Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False).exists():
         wrong.append("工作人员登录不了。 No worker can sign in.")
     opened: dict[str, str] = {}
-    for owner, address in _routes(get_resolver()):
+    for owner, address in _list_static_urls(get_resolver()):
         if owner in opened or "/out/" in address or "/demo/" in address:
             continue
         status = client.get(address).status_code
@@ -95,7 +95,7 @@ def main() -> int:
         "staticfiles": {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"},
     }
     django.setup()
-    sys.stdout.write(json.dumps(look(), ensure_ascii=False))
+    sys.stdout.write(json.dumps(run_smoke_test(), ensure_ascii=False))
     return 0
 
 

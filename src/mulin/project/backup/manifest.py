@@ -14,13 +14,13 @@ from mulin import canon
 from mulin.project.backup import order
 from mulin.project.backup.backup_folder import MANIFEST
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.streams import chunks, private, sync_folder
+from mulin.project.backup.streams import create_private_file, read_file_chunks, sync_folder
 
 FORMAT = 2  # 2: sealed texts under an authenticated cipher; `sequence` and `missing`
 
 
 @dataclass(frozen=True)
-class Part:
+class BackupPart:
     """The name, size and SHA-256 of one file of a backup set, as stored."""
 
     name: str
@@ -46,7 +46,7 @@ class Manifest:
     seconds_ms: int
     files: int
     size: int
-    parts: list[Part] = field(default_factory=list)
+    parts: list[BackupPart] = field(default_factory=list)
     sequence: int = 0  # see `order`
     missing: list[str] = field(default_factory=list)  # attachments whose files were not on the disk
     format: int = FORMAT
@@ -56,22 +56,22 @@ class Manifest:
         """Return the time at which the backup set was made."""
         return datetime.fromisoformat(self.made_at)
 
-    def get_part(self, name: str) -> Part:
+    def get_part(self, name: str) -> BackupPart:
         """Return the backup part whose file name starts with `name`."""
         return next(part for part in self.parts if part.name.startswith(name))
 
 
-def fingerprint(secret: str) -> str:
+def fingerprint_secret_key(secret: str) -> str:
     """Return a fingerprint that tells secret keys apart without revealing them."""
     return hashlib.pbkdf2_hmac("sha256", secret.encode(), b"mulin backup", 100_000).hex()[:16]
 
 
-def close(folder: Path, manifest: Manifest) -> None:
+def write_manifest(folder: Path, manifest: Manifest) -> None:
     """Write a backup set's manifest atomically; this is the last step, and marks the set as complete."""
     body = {"app": "mulin", **asdict(manifest)}
-    text = canon.dumps({**body, "seal": hashlib.sha256(canon.dumps(body).encode()).hexdigest()})
+    text = canon.to_canonical_json({**body, "seal": hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()})
     partial = folder / f".{MANIFEST}"
-    with private(partial) as file:
+    with create_private_file(partial) as file:
         file.write(text.encode())
         file.flush()
         os.fsync(file.fileno())
@@ -79,7 +79,7 @@ def close(folder: Path, manifest: Manifest) -> None:
     sync_folder(folder)
 
 
-def read(folder: Path) -> Manifest:
+def read_manifest(folder: Path) -> Manifest:
     """Read and verify the manifest of a backup set.
 
     Raises
@@ -105,16 +105,16 @@ def read(folder: Path) -> Manifest:
         )
     try:
         seal = body.pop("seal")
-        if seal != hashlib.sha256(canon.dumps(body).encode()).hexdigest():
+        if seal != hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest():
             raise changed
         del body["app"]
-        body["sequence"] = order.sequence_of(body)
-        return Manifest(**{**body, "parts": [Part(**part) for part in body["parts"]]})
+        body["sequence"] = order.get_backup_sequence(body)
+        return Manifest(**{**body, "parts": [BackupPart(**part) for part in body["parts"]]})
     except (KeyError, TypeError, canon.NotCanonical) as error:
         raise changed from error
 
 
-def need_part(path: Path, size: int, sha256: str) -> None:
+def require_intact_file(path: Path, size: int, sha256: str) -> None:
     """Require a backup file to have the expected size and SHA-256.
 
     Raises
@@ -128,7 +128,7 @@ def need_part(path: Path, size: int, sha256: str) -> None:
     if there < size:
         raise Unusable(f"{path.name} 只有 {there} 字节，应有 {size}，后面缺了。 The file is cut off.")
     total = hashlib.sha256()
-    for piece in chunks(path):
+    for piece in read_file_chunks(path):
         total.update(piece)
     if total.hexdigest() != sha256:
         raise Unusable(f"{path.name} 被改动过或者坏了。 The file was changed or is broken.")

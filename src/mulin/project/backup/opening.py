@@ -13,16 +13,16 @@ from pathlib import Path, PurePosixPath
 import pyrage
 
 from mulin.project.backup import manifest, order
-from mulin.project.backup.backup_folder import MANIFEST, Shelf
+from mulin.project.backup.backup_folder import MANIFEST, BackupFolder
 from mulin.project.backup.manifest import Manifest
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.streams import identity_of, private
+from mulin.project.backup.streams import create_private_file, read_age_identity
 
 FILES = "files"
 
 
 @dataclass(frozen=True)
-class Opened:
+class OpenedBackup:
     """A backup set that matches its manifest, except for the attachments listed in `damaged`."""
 
     folder: Path
@@ -37,7 +37,7 @@ class Opened:
 
 
 @contextmanager
-def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opened]:
+def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[OpenedBackup]:
     """Open a backup set and verify every byte; a tar archive is unpacked into `scratch`.
 
     Raises
@@ -45,18 +45,18 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
     Unusable
         Not a set, not finished, changed, cut off, of a newer version, or encrypted and no key given.
     """
-    folder = _folder(source, scratch)
-    closed = manifest.read(folder)
-    own = identity_of(identity) if identity else None
+    folder = _locate_set_folder(source, scratch)
+    closed = manifest.read_manifest(folder)
+    own = read_age_identity(identity) if identity else None
     if closed.recipient and own is None:
         raise Unusable("备份是加密的，请给私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
     if closed.recipient and own is not None and str(own.to_public()) != closed.recipient:
         raise Unusable("这把私钥打不开这份备份。 This identity does not open this backup.")
-    files, damaged = checked(folder, closed)
-    yield Opened(folder, closed, files, own, damaged)
+    files, damaged = check_set_integrity(folder, closed)
+    yield OpenedBackup(folder, closed, files, own, damaged)
 
 
-def checked(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
+def check_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
     """Check a backup set's files against its manifest; return intact attachments and a message per damaged one.
 
     Raises
@@ -65,11 +65,11 @@ def checked(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]],
         A part of the data is missing, cut off or changed.
     """
     for part in closed.parts:
-        manifest.need_part(folder / part.name, part.size, part.sha256)
+        manifest.require_intact_file(folder / part.name, part.size, part.sha256)
     files, damaged = [], []
-    for name, size, sha in listed(folder):
+    for name, size, sha in list_set_attachments(folder):
         try:
-            manifest.need_part(folder / FILES / name, size, sha)
+            manifest.require_intact_file(folder / FILES / name, size, sha)
         except Unusable as no:
             damaged.append(str(no))
         else:
@@ -77,7 +77,7 @@ def checked(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]],
     return files, damaged
 
 
-def listed(folder: Path) -> Iterator[tuple[str, int, str]]:
+def list_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
     """Yield the name, size and SHA-256 of each attachment of a backup set."""
     for line in (folder / "files.jsonl").read_text(encoding="utf-8").splitlines():
         name, size, sha = json.loads(line)
@@ -87,7 +87,7 @@ def listed(folder: Path) -> Iterator[tuple[str, int, str]]:
         yield name, size, sha
 
 
-def newest(sets: list[Path]) -> Path:
+def get_newest_set(sets: list[Path]) -> Path:
     """Return the last of the ranked backup sets, unless a set with a later name is unreadable.
 
     Raises
@@ -98,16 +98,16 @@ def newest(sets: list[Path]) -> Path:
     for other in sets:
         if other.name > sets[-1].name:
             try:
-                manifest.read(other)
+                manifest.read_manifest(other)
             except Unusable as no:
                 raise Unusable(f"{no}\n要用别的一份，请写明 to use another, name it: {sets[-1]}") from no
     return sets[-1]
 
 
-def _folder(source: Path, scratch: Path) -> Path:
+def _locate_set_folder(source: Path, scratch: Path) -> Path:
     if source.is_dir():
-        sets = Shelf(source).list_complete_sets()
-        return newest(sets) if sets and not (source / MANIFEST).exists() else source
+        sets = BackupFolder(source).list_complete_sets()
+        return get_newest_set(sets) if sets and not (source / MANIFEST).exists() else source
     if not source.is_file():
         raise Unusable(f"没有这份备份：{source}。 There is no such backup.")
     target = scratch / "tar"
@@ -115,13 +115,13 @@ def _folder(source: Path, scratch: Path) -> Path:
     try:
         with tarfile.open(source) as archive:
             for member in archive:
-                _unpack(archive, member, target)
+                _extract_tar_member(archive, member, target)
     except (tarfile.TarError, EOFError, OSError) as error:
         raise Unusable(f"{source.name} 不是完好的备份包。 This is no whole archive of a backup.") from error
     inside = [path.parent for path in sorted(target.rglob(MANIFEST))]
     if not inside:
         raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")
-    return newest(sorted(inside, key=lambda one: order.peek(one / MANIFEST)[1]))
+    return get_newest_set(sorted(inside, key=lambda one: order.read_manifest_rank(one / MANIFEST)[1]))
 
 
 def keys_files(folder: Path, named: Path | None) -> list[Path]:
@@ -135,14 +135,14 @@ def keys_files(folder: Path, named: Path | None) -> list[Path]:
     if named is not None and not named.is_dir():
         return [named]
     for root in (named, named.parent) if named else (folder, folder.parent, folder.parent.parent):
-        if found := Shelf(root).list_keys_files():
+        if found := BackupFolder(root).list_keys_files():
             return found
     raise Unusable(
         "找不到密钥文件，请用 --keys 指明文件或文件夹。 No keys file found: name it or its folder with --keys."
     )
 
 
-def _unpack(archive: tarfile.TarFile, member: tarfile.TarInfo, target: Path) -> None:
+def _extract_tar_member(archive: tarfile.TarFile, member: tarfile.TarInfo, target: Path) -> None:
     """Extract one regular file from a tar, refusing links, devices and paths that lead outside the target."""
     path = target / member.name
     if member.isdir():
@@ -151,5 +151,5 @@ def _unpack(archive: tarfile.TarFile, member: tarfile.TarInfo, target: Path) -> 
     if content is None or not path.resolve().is_relative_to(target.resolve()):
         raise tarfile.TarError(member.name)
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with private(path) as out:
+    with create_private_file(path) as out:
         shutil.copyfileobj(content, out)

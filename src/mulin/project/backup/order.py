@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 
-class Rank(NamedTuple):
+class BackupRank(NamedTuple):
     """The sort key for one installation's backup sets or keys files, oldest first."""
 
     register: int = -1
@@ -22,25 +22,25 @@ class Rank(NamedTuple):
     sequence: int = -1
 
 
-def milliseconds(moment: datetime) -> int:
+def to_epoch_milliseconds(moment: datetime) -> int:
     """Convert a time to milliseconds since the epoch, the scale of backup sequence numbers."""
     return int(moment.timestamp() * 1000)
 
 
-def sequence_of(header: Mapping[str, Any]) -> int:
+def get_backup_sequence(header: Mapping[str, Any]) -> int:
     """Return the sequence number of a manifest or keys file; format 1 has none, so its time is used."""
-    return int(header.get("sequence") or milliseconds(datetime.fromisoformat(header["made_at"])))
+    return int(header.get("sequence") or to_epoch_milliseconds(datetime.fromisoformat(header["made_at"])))
 
 
-def rank(heads: Mapping[str, list[Any]], sequence: int) -> Rank:
+def compute_backup_rank(heads: Mapping[str, list[Any]], sequence: int) -> BackupRank:
     """Compute a backup's sort key from its chain heads and its sequence number."""
-    return Rank(int(heads.get("register", [0])[0]), sum(int(head[0]) for head in heads.values()), sequence)
+    return BackupRank(int(heads.get("register", [0])[0]), sum(int(head[0]) for head in heads.values()), sequence)
 
 
-def peek(manifest: Path) -> tuple[str, Rank]:
+def read_manifest_rank(manifest: Path) -> tuple[str, BackupRank]:
     """Read the installation and rank from a manifest without verifying it; an unreadable one ranks lowest."""
     try:
         header = json.loads(manifest.read_bytes())
-        return str(header["first"]), rank(header["heads"], sequence_of(header))
+        return str(header["first"]), compute_backup_rank(header["heads"], get_backup_sequence(header))
     except (OSError, ValueError, LookupError, TypeError, AttributeError):
-        return "", Rank()
+        return "", BackupRank()

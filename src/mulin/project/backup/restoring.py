@@ -23,22 +23,28 @@ from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Sealed, SealKey
 from mulin.core.storage.filesystem import fsync_path
 from mulin.project.backup import erasing, keys_file, locked, order, unfinished
-from mulin.project.backup.backup_folder import scratch
-from mulin.project.backup.keys_file import Keys
-from mulin.project.backup.manifest import Manifest, fingerprint
-from mulin.project.backup.opening import FILES, Opened
+from mulin.project.backup.backup_folder import open_scratch_folder
+from mulin.project.backup.keys_file import KeysFile
+from mulin.project.backup.manifest import Manifest, fingerprint_secret_key
+from mulin.project.backup.opening import FILES, OpenedBackup
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.snapshot import SEALED, SESSIONS, tool, where, with_password
-from mulin.project.backup.streams import Unsqueezed, pour, private
+from mulin.project.backup.snapshot import (
+    SEALED,
+    SESSIONS,
+    build_connection_args,
+    build_password_env,
+    locate_postgres_tool,
+)
+from mulin.project.backup.streams import GunzipWriter, create_private_file, read_backup_part
 from mulin.project.moving import schemas
 
 BATCH = 500
 
-Say = Callable[[str], None]
+ProgressCallback = Callable[[str], None]
 
 
 @dataclass
-class Restored:
+class RestoreResult:
     """The result of a restore; `wrong` lists the mismatches and `told` the warnings."""
 
     wrong: list[str] = field(default_factory=list)
@@ -47,14 +53,14 @@ class Restored:
     migrated: int = 0
 
 
-def _covers(keys: Keys, one: Manifest) -> bool:
+def _is_set_covered_by_keys(keys: KeysFile, one: Manifest) -> bool:
     """Return whether a keys file is at least as recent as a backup set."""
     return keys.sequence >= one.sequence and all(
         keys.heads.get(name, [0])[0] >= head[0] for name, head in one.heads.items()
     )
 
 
-def newest_keys(found: Opened, paths: list[Path], plain: Path) -> Keys:
+def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
     """Return the newest keys file that fits a backup set, judged by content; `plain` is a scratch file.
 
     Raises
@@ -62,17 +68,21 @@ def newest_keys(found: Opened, paths: list[Path], plain: Path) -> Keys:
     Unusable
         One that may be newer cannot be read: older keys would bring back what was erased since.
     """
-    one, readable, broken = found.manifest, dict[Path, Keys](), dict[Path, Unusable]()
+    one, readable, broken = found.manifest, dict[Path, KeysFile](), dict[Path, Unusable]()
     for path in paths:
         try:
             with plain.open("w+b") as out:
-                readable[path] = keys_file.read(path, found.identity, out)
+                readable[path] = keys_file.read_keys_file(path, found.identity, out)
         except Unusable as no:
             broken[path] = no
 
-    def rank_keys_file(path: Path) -> tuple[bool, bool, order.Rank]:
+    def rank_keys_file(path: Path) -> tuple[bool, bool, order.BackupRank]:
         keys = readable[path]
-        return one.first in {"", keys.first}, _covers(keys, one), order.rank(keys.heads, keys.sequence)
+        return (
+            one.first in {"", keys.first},
+            _is_set_covered_by_keys(keys, one),
+            order.compute_backup_rank(keys.heads, keys.sequence),
+        )
 
     ranked = sorted(readable, key=rank_keys_file)
     if broken and (not ranked or max(broken) > ranked[-1]):
@@ -80,7 +90,7 @@ def newest_keys(found: Opened, paths: list[Path], plain: Path) -> Keys:
     return readable[ranked[-1]]
 
 
-def fit(found: Opened, keys: Keys) -> None:
+def fit(found: OpenedBackup, keys: KeysFile) -> None:
     """Require a keys file to belong to the backup set's installation and to be no older than the set.
 
     Raises
@@ -91,13 +101,13 @@ def fit(found: Opened, keys: Keys) -> None:
     one = found.manifest
     if one.first and keys.first and one.first != keys.first:
         raise Unusable("密钥文件是另一个街道的，和备份不是一套。 These keys belong to another installation.")
-    if not _covers(keys, one):
+    if not _is_set_covered_by_keys(keys, one):
         raise Unusable(
             "密钥文件比备份旧，会把后来的原话当成已删除。请用最新的。 The keys are older than the set: use the newest."
         )
 
 
-def _need_known(found: Opened) -> None:
+def _require_compatible_set(found: OpenedBackup) -> None:
     """Refuse a backup set made by a newer version or on another database engine."""
     known = MigrationLoader(None).disk_migrations
     ours = {app for app, _name in known}
@@ -114,7 +124,9 @@ def _need_known(found: Opened) -> None:
         )
 
 
-def restore(found: Opened, keys: Keys, *, now: datetime, step: Say, films: bool = True) -> Restored:
+def restore_backup_set(
+    found: OpenedBackup, keys: KeysFile, *, now: datetime, step: ProgressCallback, films: bool = True
+) -> RestoreResult:
     """Fill the empty default database and the empty media folder from a backup set, then verify everything.
 
     Raises
@@ -122,16 +134,16 @@ def restore(found: Opened, keys: Keys, *, now: datetime, step: Say, films: bool 
     Unusable
         The set is of a newer version or another kind of database, or the keys do not fit.
     """
-    _need_known(found)
+    _require_compatible_set(found)
     fit(found, keys)
-    done = Restored()
+    done = RestoreResult()
     step("数据 · data")
-    (_into_sqlite if connection.vendor == "sqlite" else _into_postgres)(found, keys)
+    (_restore_sqlite if connection.vendor == "sqlite" else _restore_postgres)(found, keys)
     step("对照清单 · holding it against the manifest")
-    done.wrong += list(_differences(found))
+    done.wrong += list(_compare_with_manifest(found))
     step("附件 · files")
-    _files(found, films=films)
-    if found.manifest.secret != fingerprint(settings.SECRET_KEY):
+    _restore_files(found, films=films)
+    if found.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
         done.told.append(
             "MULIN_SECRET_KEY 和原来的不一样：回执、邻里卡和手机验证都会不认得，身份证号读不出来。请设成原来的那一个。 "
             "MULIN_SECRET_KEY is not the former one: slips, cards and second factors will not be recognised, "
@@ -144,25 +156,25 @@ def restore(found: Opened, keys: Keys, *, now: datetime, step: Say, films: bool 
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
         done.migrated = cursor.fetchone()[0] - before
     step("已删除的再删一遍 · erasing again")
-    done.erased = erasing.erase_again(keys, now=now, wrong=done.wrong)
-    done.told += [*found.damaged, *_attachments()]
+    done.erased = erasing.replay_erasures(keys, now=now, wrong=done.wrong)
+    done.told += [*found.damaged, *_check_attachment_hashes()]
     step("全部核对 · verifying")
     done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
     return done
 
 
-def _sealed_rows(found: Opened, keys: Keys) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
-    with scratch(settings.HOME) as plain:
-        with private(plain / "sealed") as out:
-            unsqueezed = Unsqueezed(out)
-            pour(found.get_part_path("sealed"), unsqueezed, found.identity)
+def _read_sealed_rows(found: OpenedBackup, keys: KeysFile) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
+    with open_scratch_folder(settings.HOME) as plain:
+        with create_private_file(plain / "sealed") as out:
+            unsqueezed = GunzipWriter(out)
+            read_backup_part(found.get_part_path("sealed"), unsqueezed, found.identity)
             unsqueezed.end()
         with (plain / "sealed").open("rb") as lines:
-            yield from locked.opened(lines, keys.keys, found.manifest)
+            yield from locked.decrypt_sealed_rows(lines, keys.keys, found.manifest)
 
 
-def _fill_sealed(found: Opened, keys: Keys) -> None:
-    rows = _sealed_rows(found, keys)
+def _insert_sealed_rows(found: OpenedBackup, keys: KeysFile) -> None:
+    rows = _read_sealed_rows(found, keys)
     with transaction.atomic(), connection.cursor() as cursor:  # by itself each row would wait for the disk
         while some := list(islice(rows, BATCH)):
             columns = some[0][0]
@@ -175,23 +187,23 @@ def _fill_sealed(found: Opened, keys: Keys) -> None:
             SealKey.objects.bulk_create(
                 SealKey(sealed_id=values[at], secret=key) for _columns, _name, key, values in some if key
             )
-        for statement in connection.ops.sequence_reset_sql(_plain_style(), [Sealed, SealKey]):
+        for statement in connection.ops.sequence_reset_sql(_get_colorless_style(), [Sealed, SealKey]):
             cursor.execute(statement)
 
 
-def _plain_style() -> Any:
+def _get_colorless_style() -> Any:
     from django.core.management.color import no_style  # noqa: PLC0415 - only here
 
     return no_style()
 
 
-def _into_sqlite(found: Opened, keys: Keys) -> None:
+def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
     target = Path(str(connection.settings_dict["NAME"]))
     target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     connection.close()
-    with private(target) as out:
-        unsqueezed = Unsqueezed(out)
-        pour(found.get_part_path("data"), unsqueezed, found.identity)
+    with create_private_file(target) as out:
+        unsqueezed = GunzipWriter(out)
+        read_backup_part(found.get_part_path("data"), unsqueezed, found.identity)
         unsqueezed.end()
     try:
         with closing(sqlite3.connect(target)) as plain:
@@ -200,31 +212,31 @@ def _into_sqlite(found: Opened, keys: Keys) -> None:
         raise Unusable("备份里的数据库打不开。 The database in the backup cannot be opened.") from error
     if said != "ok":
         raise Unusable(f"备份里的数据库坏了：{said}。 The database in the backup is damaged.")
-    _fill_sealed(found, keys)
+    _insert_sealed_rows(found, keys)
 
 
-def _into_postgres(found: Opened, keys: Keys) -> None:
+def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
     """Run pg_restore in three sections, because the sealed rows must be inserted before the constraints."""
-    entry, source = connection.settings_dict, schemas.check(found.manifest.schema)
-    target = schemas.of(entry)
+    entry, source = connection.settings_dict, schemas.validate_schema_name(found.manifest.schema)
+    target = schemas.get_configured_schema(entry)
     with connection.cursor() as cursor:
-        if source != target and not schemas.is_empty(cursor, source):
+        if source != target and not schemas.is_schema_empty(cursor, source):
             raise Unusable(
                 f"这个数据库里 schema {source} 有人在用，备份要先落在那里。请换一个数据库。 "
                 f"Schema {source} is in use in this database: restore into another database."
             )
-        unfinished.begin(cursor, source)
+        unfinished.create_restore_marker(cursor, source)
         for name in {source, target}:  # empty ones; the archive makes its own, `public` too
             cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
-    with scratch(settings.HOME) as plain:
-        with private(plain / "data") as out:
-            pour(found.get_part_path("data"), out, found.identity)
+    with open_scratch_folder(settings.HOME) as plain:
+        with create_private_file(plain / "data") as out:
+            read_backup_part(found.get_part_path("data"), out, found.identity)
         for section in ("pre-data", "data", "post-data"):
             command = [
-                tool("pg_restore"), "--no-owner", "--no-privileges", "--exit-on-error", f"--section={section}",
-                *where(entry), str(plain / "data"),
+                locate_postgres_tool("pg_restore"), "--no-owner", "--no-privileges", "--exit-on-error", f"--section={section}",
+                *build_connection_args(entry), str(plain / "data"),
             ]  # fmt: skip
-            env = {**with_password(entry), "PGAPPNAME": unfinished.application(target)}
+            env = {**build_password_env(entry), "PGAPPNAME": unfinished.format_application_name(target)}
             done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
             if done.returncode:
                 said = done.stderr.decode(errors="replace").strip()
@@ -232,15 +244,15 @@ def _into_postgres(found: Opened, keys: Keys) -> None:
             if section == "data":
                 with connection.cursor() as cursor:
                     cursor.execute(f'SET search_path TO "{source}"')
-                _fill_sealed(found, keys)
+                _insert_sealed_rows(found, keys)
     with transaction.atomic(), connection.cursor() as cursor:
         if source != target:
-            schemas.settle(cursor, source=source, target=target)
-        unfinished.settled(cursor)
+            schemas.move_schema_contents(cursor, source=source, target=target)
+        unfinished.mark_schema_in_place(cursor)
     connection.close()
 
 
-def _differences(found: Opened) -> Iterator[str]:
+def _compare_with_manifest(found: OpenedBackup) -> Iterator[str]:
     """Yield each row count or chain head that differs from the manifest, then delete all sessions."""
     with connection.cursor() as cursor:
         there = set(connection.introspection.table_names(cursor))
@@ -259,7 +271,7 @@ def _differences(found: Opened) -> Iterator[str]:
         cursor.execute(f"DELETE FROM {SESSIONS}")  # noqa: S608 - nobody stays signed in
 
 
-def _files(found: Opened, *, films: bool) -> None:
+def _restore_files(found: OpenedBackup, *, films: bool) -> None:
     """Unpack the files into the working folder; an object store gets them only after checks and erasures."""
     root = Path(settings.MEDIA_ROOT)
     root.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -268,14 +280,14 @@ def _files(found: Opened, *, films: bool) -> None:
         if not films and target.suffix == ".mp4":
             continue
         target.parent.mkdir(parents=True, exist_ok=True)
-        with private(target) as out:
-            pour(found.folder / FILES / name, out, found.identity)
+        with create_private_file(target) as out:
+            read_backup_part(found.folder / FILES / name, out, found.identity)
         fsync_path(target)
     for folder in [root, *(path for path in root.iterdir() if path.is_dir())]:
         fsync_path(folder)
 
 
-def _attachments() -> Iterator[str]:
+def _check_attachment_hashes() -> Iterator[str]:
     """Yield a warning for each attachment whose file is missing or changed, hashing shared files once."""
     seen: dict[str, str] = {}
     for number, name, wanted in Attachment.objects.values_list("thread__number", "path", "sha256").iterator():

@@ -14,22 +14,24 @@ from mulin.core.jobs.work import ForAnotherServer, JobRun
 from mulin.core.refusals import Refusal
 from mulin.project import nightly
 from mulin.project.backup import copies, drilling, making, status
-from mulin.project.backup.backup_folder import Shelf
+from mulin.project.backup.backup_folder import BackupFolder
 from mulin.project.backup.refusals import Unusable
 from mulin.project.serving import presence
 
 BACKUP, DRILL = "backup", "drill"
-PATIENCE = timedelta(hours=1)  # for the server that holds the newest set
+OTHER_SERVER_WAIT = timedelta(hours=1)  # for the server that holds the newest set
 HOURS = [(time(2, 0), BACKUP), (time(3, 30), DRILL)]
 
 
-def backup(work: JobRun) -> None:
+def run_backup_job(work: JobRun) -> None:
     """Create and copy the nightly backup set; a retry after a kill discards the partial set."""
     try:
-        plan = status.plan()
+        plan = status.read_backup_settings()
         with work.held():
-            made = making.make(Shelf(plan.root), plan.rule, now=work.now(), recipient=plan.recipient)
-            copies.send(made, plan, now=work.now())
+            made = making.create_backup_set(
+                BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
+            )
+            copies.copy_backup_to_mirrors(made, plan, now=work.now())
             status.publish_backup_status(work.now())
     except Unusable as no:
         raise Refusal(str(no)) from no
@@ -42,18 +44,20 @@ def backup(work: JobRun) -> None:
     )
 
 
-def drill(work: JobRun) -> None:
+def run_drill_job(work: JobRun) -> None:
     """Run the nightly restore drill; the error texts are saved with the drill's result, not with the job."""
     try:
-        plan, newest = status.plan(), status.last_backup()
+        plan, newest = status.read_backup_settings(), status.find_latest_backup()
         elsewhere = newest.server_id if newest else ""
-        if elsewhere and work.now() - work.job.asked_at < PATIENCE and presence.is_running(elsewhere):
+        if elsewhere and work.now() - work.job.asked_at < OTHER_SERVER_WAIT and presence.is_server_running(elsewhere):
             raise ForAnotherServer
         with work.held():
             if elsewhere:  # the newest set lies on a machine that is away, so it protects nobody
-                made = making.make(Shelf(plan.root), plan.rule, now=work.now(), recipient=plan.recipient)
-                copies.send(made, plan, now=work.now())
-            done = drilling.drill(Shelf(plan.root), now=work.now())
+                made = making.create_backup_set(
+                    BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
+                )
+                copies.copy_backup_to_mirrors(made, plan, now=work.now())
+            done = drilling.run_restore_drill(BackupFolder(plan.root), now=work.now())
             status.publish_backup_status(work.now())
     except Unusable as no:
         raise Refusal(str(no)) from no
@@ -62,15 +66,15 @@ def drill(work: JobRun) -> None:
         raise Refusal(_("恢复演练没有通过，请运行 mulin drill 看原因。"))
 
 
-def _name_backup(job: Job) -> Text:
+def _get_backup_job_title(job: Job) -> Text:
     return _("手动备份") if job.asked_by.startswith("login:") else _("每夜备份")
 
 
-def _lead_on(job: Job) -> tuple[str, Text] | None:
+def _find_checklist_link(job: Job) -> tuple[str, Text] | None:
     return (reverse("checklist:steps"), _("开通清单")) if job.asked_by.startswith("login:") else None
 
 
-def register() -> None:
+def register_backup_jobs() -> None:
     """Register the backup and drill jobs, and schedule them nightly if backups are enabled."""
     tells = {
         "rows": _("行数"),
@@ -82,11 +86,17 @@ def register() -> None:
         "wrong": _("不对的地方"),
     }
     jobs.register(
-        BACKUP, backup, title=_("每夜备份"), title_for=_name_backup, tells=tells, leads_to=_lead_on, attempts=3
+        BACKUP,
+        run_backup_job,
+        title=_("每夜备份"),
+        title_for=_get_backup_job_title,
+        tells=tells,
+        leads_to=_find_checklist_link,
+        attempts=3,
     )
-    jobs.register(DRILL, drill, title=_("每夜恢复演练"), tells=tells, attempts=2)
+    jobs.register(DRILL, run_drill_job, title=_("每夜恢复演练"), tells=tells, attempts=2)
     try:
-        asked = status.plan().on
+        asked = status.read_backup_settings().on
     except Unusable:
         asked = True  # the job itself fails, and says which setting cannot be read
     if asked:

@@ -20,11 +20,11 @@ from django.db import connection
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.streams import CHUNK, chunks, squeezed
+from mulin.project.backup.streams import CHUNK, gzip_chunks, read_file_chunks
 from mulin.project.moving import schemas
 
 SEALED, KEYS, SESSIONS = "records_sealed", "records_sealkey", "django_session"
-APART = (SEALED, KEYS, SESSIONS)
+EXCLUDED_TABLES = (SEALED, KEYS, SESSIONS)
 VERSIONS = Path("/usr/lib/postgresql")  # Debian keeps a folder for each version there
 
 
@@ -78,11 +78,11 @@ class SqliteSnapshot:
         # Without this, deleted texts and keys would stay readable in the file's free pages.
         self.connection.execute("PRAGMA secure_delete = ON")
         self.connection.execute("PRAGMA foreign_keys = OFF")
-        for table in APART:
+        for table in EXCLUDED_TABLES:
             if table in there:
                 self.connection.execute(f"DELETE FROM {table}")  # noqa: S608 - own names
         self.connection.close()
-        yield from squeezed(chunks(self.copy))
+        yield from gzip_chunks(read_file_chunks(self.copy))
 
 
 class PostgresSnapshot:
@@ -91,7 +91,7 @@ class PostgresSnapshot:
     engine, suffix = "postgresql", "data.pgdump"
 
     def __init__(self, own: BaseDatabaseWrapper) -> None:
-        self.own, self.schema = own, schemas.of(own.settings_dict)
+        self.own, self.schema = own, schemas.get_configured_schema(own.settings_dict)
         self.cursor = own.cursor()
         self.cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY")
         self.cursor.execute("SELECT pg_export_snapshot()")
@@ -111,13 +111,13 @@ class PostgresSnapshot:
 
     def data(self) -> Iterator[bytes]:
         """Yield the output of pg_dump for this snapshot, without the excluded tables' rows."""
-        apart = [f"--exclude-table-data={self.schema}.{table}" for table in APART]
+        apart = [f"--exclude-table-data={self.schema}.{table}" for table in EXCLUDED_TABLES]
         command = [
-            tool("pg_dump"), "-Fc", "-Z", "1", "--no-owner", "--no-privileges", "--lock-wait-timeout=20s",
-            f"--snapshot={self.name}", f"--schema={self.schema}", *apart, *where(self.own.settings_dict),
+            locate_postgres_tool("pg_dump"), "-Fc", "-Z", "1", "--no-owner", "--no-privileges", "--lock-wait-timeout=20s",
+            f"--snapshot={self.name}", f"--schema={self.schema}", *apart, *build_connection_args(self.own.settings_dict),
         ]  # fmt: skip
         with subprocess.Popen(  # noqa: S603 - a fixed command; the names are checked
-            command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=with_password(self.own.settings_dict)
+            command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=build_password_env(self.own.settings_dict)
         ) as dump:
             if dump.stdout is None or dump.stderr is None:
                 raise Unusable("pg_dump 没有输出。 pg_dump gave nothing.")
@@ -138,7 +138,7 @@ def find_tool(name: str) -> str | None:
     return str(newest) if newest else shutil.which(name)
 
 
-def tool(name: str) -> str:
+def locate_postgres_tool(name: str) -> str:
     """Return the path of a PostgreSQL client program such as pg_dump.
 
     Raises
@@ -152,7 +152,7 @@ def tool(name: str) -> str:
     return found
 
 
-def where(entry: dict[str, Any]) -> list[str]:
+def build_connection_args(entry: dict[str, Any]) -> list[str]:
     """Build the command-line options that make a PostgreSQL tool connect as Django does."""
     from psycopg.conninfo import make_conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
 
@@ -161,13 +161,13 @@ def where(entry: dict[str, Any]) -> list[str]:
     return [f"--dbname={make_conninfo(**{key: value for key, value in named.items() if value})}", "--no-password"]
 
 
-def with_password(entry: dict[str, Any]) -> dict[str, str]:
+def build_password_env(entry: dict[str, Any]) -> dict[str, str]:
     """Build a PostgreSQL tool's environment with PGPASSWORD, to keep the password off the command line."""
     return {**os.environ, **({"PGPASSWORD": str(entry["PASSWORD"])} if entry.get("PASSWORD") else {})}
 
 
 @contextmanager
-def taken(scratch: Path) -> Iterator[Snapshot]:
+def take_snapshot(scratch: Path) -> Iterator[Snapshot]:
     """Yield a snapshot of the default database; an unencrypted copy exists only in the scratch folder."""
     if connection.vendor == "sqlite":
         copy = scratch / "copy.sqlite3"

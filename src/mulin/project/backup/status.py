@@ -14,26 +14,26 @@ from mulin.core import servers
 from mulin.core.storage import StorageUnavailable
 from mulin.project import server_reports
 from mulin.project.backup import manifest
-from mulin.project.backup.backup_folder import Rule, Shelf, moment_of
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention, parse_set_name
 from mulin.project.backup.refusals import Unusable
 
 DRILL = "drill.json"
 
 
 @dataclass(frozen=True)
-class Plan:
+class BackupSettings:
     """The backup settings: whether enabled, the folders, the retention rule and the encryption key."""
 
     on: bool
     root: Path
-    rule: Rule
+    rule: BackupRetention
     recipient: str
     sets_copy: Path | None = None
     keys_copy: Path | None = None
 
 
 @dataclass(frozen=True)
-class Backup:
+class BackupSummary:
     """A summary of the last finished backup set; `keys_at` is None if its keys file is gone."""
 
     name: str
@@ -52,7 +52,7 @@ class Backup:
 
 
 @dataclass(frozen=True)
-class Drill:
+class DrillResult:
     """The result of a restore drill: the set tested, the duration, the checks made and the problems found."""
 
     name: str
@@ -67,7 +67,7 @@ class Drill:
         return not self.wrong
 
 
-def plan() -> Plan:
+def read_backup_settings() -> BackupSettings:
     """Read the backup settings from the environment.
 
     Raises
@@ -78,50 +78,56 @@ def plan() -> Plan:
     from django.conf import settings  # noqa: PLC0415 - also read where Django is not set up yet
 
     production = settings.MULIN_MODE == "production"
-    return Plan(
+    return BackupSettings(
         on=os.environ.get("MULIN_BACKUP", "on" if production else "off") == "on",
         root=Path(os.environ.get("MULIN_BACKUP_DIR") or settings.HOME / "backups").resolve(),
-        rule=Rule.parse_setting(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
+        rule=BackupRetention.parse_setting(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
         recipient=os.environ.get("MULIN_BACKUP_RECIPIENT", ""),
-        sets_copy=_folder("MULIN_BACKUP_COPY_DIR"),
-        keys_copy=_folder("MULIN_BACKUP_KEYS_DIR") or _folder("MULIN_BACKUP_COPY_DIR"),
+        sets_copy=_read_folder_setting("MULIN_BACKUP_COPY_DIR"),
+        keys_copy=_read_folder_setting("MULIN_BACKUP_KEYS_DIR") or _read_folder_setting("MULIN_BACKUP_COPY_DIR"),
     )
 
 
-def _folder(name: str) -> Path | None:
+def _read_folder_setting(name: str) -> Path | None:
     return Path(os.environ[name]).resolve() if os.environ.get(name) else None
 
 
-def copied(to: Plan, name: str) -> bool:
+def is_set_mirrored(to: BackupSettings, name: str) -> bool:
     """Return whether a backup set and its keys file exist in every configured secondary location."""
     try:
-        return (to.sets_copy is None or (Shelf(to.sets_copy).sets / name).is_dir()) and (
-            to.keys_copy is None or any(Shelf(to.keys_copy).keys.glob(f"{name}.keys*"))
+        return (to.sets_copy is None or (BackupFolder(to.sets_copy).sets / name).is_dir()) and (
+            to.keys_copy is None or any(BackupFolder(to.keys_copy).keys.glob(f"{name}.keys*"))
         )
     except OSError:
         return False
 
 
-def is_copied(to: Plan, backup: Backup) -> bool:
+def is_backup_mirrored(to: BackupSettings, backup: BackupSummary) -> bool:
     """Return whether a backup was copied to every secondary location of the server that made it."""
-    return backup.copied_there if backup.server else copied(to, backup.name)
+    return backup.copied_there if backup.server else is_set_mirrored(to, backup.name)
 
 
-def last_backup(root: Path | None = None) -> Backup | None:
+def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
     """Return the last readable backup made in a folder or, without a folder, by any server."""
     if root is None:
-        here = plan().root
-        found = [last_backup(here), *(_read_backup(report, Shelf(here)) for report in server_reports.load_others())]
+        here = read_backup_settings().root
+        found = [
+            find_latest_backup(here),
+            *(
+                _parse_remote_backup(report, BackupFolder(here))
+                for report in server_reports.load_other_server_reports()
+            ),
+        ]
         return max(filter(None, found), key=lambda one: one.at, default=None)
-    shelf = Shelf(root)
+    shelf = BackupFolder(root)
     try:
         sets, folder = shelf.list_complete_sets(), shelf.find_last_made_set()
         if folder is None:
             return None
-        one = manifest.read(folder)
+        one = manifest.read_manifest(folder)
     except (OSError, Unusable):
         return None
-    return Backup(
+    return BackupSummary(
         name=folder.name,
         at=one.moment,
         seconds=one.seconds_ms / 1000,
@@ -129,26 +135,29 @@ def last_backup(root: Path | None = None) -> Backup | None:
         files=one.files,
         sets=len(sets),
         encrypted=bool(one.recipient),
-        keys_at=moment_of(folder.name) if any(shelf.keys.glob(f"{folder.name}.keys*")) else None,
+        keys_at=parse_set_name(folder.name) if any(shelf.keys.glob(f"{folder.name}.keys*")) else None,
         missing=len(one.missing),
         overtaken_by="" if sets[-1] == folder else sets[-1].name,
     )
 
 
-def last_drill(root: Path | None = None) -> Drill | None:
+def find_latest_drill(root: Path | None = None) -> DrillResult | None:
     """Return the last restore drill of a folder or, without a folder, of any server."""
     if root is None:
-        found = [last_drill(plan().root), *(_read_drill(one.get("drill")) for one in server_reports.load_others())]
+        found = [
+            find_latest_drill(read_backup_settings().root),
+            *(_parse_drill_result(one.get("drill")) for one in server_reports.load_other_server_reports()),
+        ]
         return max(filter(None, found), key=lambda one: one.at, default=None)
     try:
-        return _read_drill(json.loads((root / DRILL).read_bytes()))
+        return _parse_drill_result(json.loads((root / DRILL).read_bytes()))
     except (OSError, ValueError):
         return None
 
 
-def _read_drill(said: Any) -> Drill | None:
+def _parse_drill_result(said: Any) -> DrillResult | None:
     try:
-        return Drill(
+        return DrillResult(
             said["name"],
             datetime.fromisoformat(said["at"]),
             said["seconds_ms"] / 1000,
@@ -159,25 +168,25 @@ def _read_drill(said: Any) -> Drill | None:
         return None
 
 
-def write_drill(root: Path, drill: Drill) -> None:
+def save_drill_result(root: Path, drill: DrillResult) -> None:
     """Save a restore drill's result as JSON in the backup folder."""
     partial = root / f".{DRILL}"
-    partial.write_text(json.dumps(_describe_drill(drill), ensure_ascii=False), encoding="utf-8")
+    partial.write_text(json.dumps(_serialize_drill_result(drill), ensure_ascii=False), encoding="utf-8")
     partial.replace(root / DRILL)
 
 
-def _describe_drill(drill: Drill) -> dict[str, Any]:
+def _serialize_drill_result(drill: DrillResult) -> dict[str, Any]:
     said = asdict(drill) | {"at": drill.at.isoformat(), "seconds_ms": int(drill.seconds * 1000)}
     del said["seconds"]
     return said
 
 
-def _read_backup(report: dict[str, Any], here: Shelf) -> Backup | None:
+def _parse_remote_backup(report: dict[str, Any], here: BackupFolder) -> BackupSummary | None:
     """Parse another server's report of its last backup; return None if that set is also in the local folder."""
     try:
         said = report["backup"]
         moments = {name: said[name] and datetime.fromisoformat(said[name]) for name in ("at", "keys_at")}
-        backup = Backup(**said | moments | {"server": report["server"], "server_id": report["id"]})
+        backup = BackupSummary(**said | moments | {"server": report["server"], "server_id": report["id"]})
         return None if (here.sets / backup.name).is_dir() else backup
     except (OSError, ValueError, KeyError, TypeError):
         return None
@@ -187,10 +196,10 @@ def publish_backup_status(now: datetime) -> None:
     """Publish this server's last backup and drill to the other servers; the worker repeats it each minute."""
     if not servers.supports_multiple_servers():
         return
-    to = plan()
-    backup, drill, said = last_backup(to.root), last_drill(to.root), None
+    to = read_backup_settings()
+    backup, drill, said = find_latest_backup(to.root), find_latest_drill(to.root), None
     if backup:
         moments = {"at": backup.at.isoformat(), "keys_at": backup.keys_at and backup.keys_at.isoformat()}
-        said = asdict(backup) | moments | {"copied_there": copied(to, backup.name)}
+        said = asdict(backup) | moments | {"copied_there": is_set_mirrored(to, backup.name)}
     with suppress(StorageUnavailable, OSError):
-        server_reports.publish_server_report(now, backup=said, drill=drill and _describe_drill(drill))
+        server_reports.publish_server_report(now, backup=said, drill=drill and _serialize_drill_result(drill))

@@ -29,7 +29,7 @@ class Sink(Protocol):
         ...
 
 
-class Pull:
+class ChunkReader:
     """A file-like reader over an iterator of byte chunks."""
 
     def __init__(self, chunks: Iterable[bytes]) -> None:
@@ -46,7 +46,7 @@ class Pull:
         return bytes(taken)
 
 
-class Tally:
+class HashingWriter:
     """A file wrapper that counts and hashes the bytes written."""
 
     def __init__(self, file: IO[bytes]) -> None:
@@ -61,7 +61,7 @@ class Tally:
         self.file.flush()
 
 
-class Unsqueezed:
+class GunzipWriter:
     """A writer that decompresses gzip data into another stream."""
 
     def __init__(self, out: Sink) -> None:
@@ -87,14 +87,14 @@ class Unsqueezed:
             raise Unusable("文件不完整，后面缺了一截。 The end of a file is missing.")
 
 
-def chunks(path: Path) -> Iterator[bytes]:
+def read_file_chunks(path: Path) -> Iterator[bytes]:
     """Yield a file's bytes in chunks of 1 MiB."""
     with path.open("rb") as file:
         while piece := file.read(CHUNK):
             yield piece
 
 
-def squeezed(plain: Iterable[bytes]) -> Iterator[bytes]:
+def gzip_chunks(plain: Iterable[bytes]) -> Iterator[bytes]:
     """Compress a stream of byte chunks with gzip."""
     engine = zlib.compressobj(1, zlib.DEFLATED, GZIP)
     for piece in plain:
@@ -102,12 +102,12 @@ def squeezed(plain: Iterable[bytes]) -> Iterator[bytes]:
     yield engine.flush()
 
 
-def private(path: Path) -> IO[bytes]:
+def create_private_file(path: Path) -> IO[bytes]:
     """Create and open a new file that only its owner can read."""
     return os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
 
 
-def recipient_of(text: str) -> pyrage.x25519.Recipient | None:
+def parse_age_recipient(text: str) -> pyrage.x25519.Recipient | None:
     """Parse the age public key from the settings; return None if the setting is empty.
 
     Raises
@@ -125,7 +125,7 @@ def recipient_of(text: str) -> pyrage.x25519.Recipient | None:
         ) from error
 
 
-def identity_of(path: Path) -> pyrage.x25519.Identity:
+def read_age_identity(path: Path) -> pyrage.x25519.Identity:
     """Read an age private key from a file.
 
     Raises
@@ -142,21 +142,21 @@ def identity_of(path: Path) -> pyrage.x25519.Identity:
         raise Unusable(f"{path} 里没有 age 私钥。 No age identity in this file.") from error
 
 
-def store(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:
+def write_backup_part(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:
     """Write a backup file, encrypted if a recipient is given; return its size and SHA-256 as stored."""
-    with private(path) as file:
-        tally = Tally(file)
+    with create_private_file(path) as file:
+        tally = HashingWriter(file)
         if recipient is None:
             for piece in plain:
                 tally.write(piece)
         else:
-            pyrage.encrypt_io(Pull(plain), tally, [recipient])
+            pyrage.encrypt_io(ChunkReader(plain), tally, [recipient])
         file.flush()
         os.fsync(file.fileno())
     return tally.size, tally.sha.hexdigest()
 
 
-def pour(path: Path, out: Sink, identity: pyrage.x25519.Identity | None) -> None:
+def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | None) -> None:
     """Copy a backup file into a stream, decrypting it if it is age-encrypted.
 
     Raises
@@ -165,7 +165,7 @@ def pour(path: Path, out: Sink, identity: pyrage.x25519.Identity | None) -> None
         It is sealed for another key, or the key is missing, or it was changed.
     """
     if path.suffix != ".age":
-        for piece in chunks(path):
+        for piece in read_file_chunks(path):
             out.write(piece)
         return
     if identity is None:

@@ -15,72 +15,72 @@ from django.db import connection, transaction
 
 from mulin.project.moving import schemas
 
-WORK = ".restoring"
+WORK_FOLDER = ".restoring"
 SETTLING = "settling"  # in it, when everything was checked and only the names are missing
-MARK = "_restoring"
+MARKER_SUFFIX = "_restoring"
 
 
-def application(schema: str) -> str:
+def format_application_name(schema: str) -> str:
     """Return the PostgreSQL application_name that the restore's tools connect with."""
     return f"mulin restore {schema}"
 
 
-def _target() -> str:
-    return schemas.check(schemas.of(connection.settings_dict))
+def _get_target_schema() -> str:
+    return schemas.validate_schema_name(schemas.get_configured_schema(connection.settings_dict))
 
 
-def standing(home: Path) -> bool:
+def has_unfinished_restore(home: Path) -> bool:
     """Return whether a restore into this home, or into its database, began and did not end."""
-    if (home / WORK).exists():
+    if (home / WORK_FOLDER).exists():
         return True
     if connection.vendor != "postgresql":
         return False
     with connection.cursor() as cursor:
-        return schemas.exists(cursor, f"{_target()}{MARK}")
+        return schemas.schema_exists(cursor, f"{_get_target_schema()}{MARKER_SUFFIX}")
 
 
-def begin(cursor: Any, source: str) -> None:
+def create_restore_marker(cursor: Any, source: str) -> None:
     """Create the schema that marks a restore in progress, before any data is written."""
-    mark = f"{_target()}{MARK}"
+    mark = f"{_get_target_schema()}{MARKER_SUFFIX}"
     cursor.execute(f'CREATE SCHEMA "{mark}"')
-    schemas.note(cursor, mark, source)
+    schemas.set_schema_comment(cursor, mark, source)
 
 
-def settled(cursor: Any) -> None:
+def mark_schema_in_place(cursor: Any) -> None:
     """Record that the restored data is in its final schema; the restore marker remains."""
-    schemas.note(cursor, f"{_target()}{MARK}", "")
+    schemas.set_schema_comment(cursor, f"{_get_target_schema()}{MARKER_SUFFIX}", "")
 
 
-def clear() -> None:
+def discard_unfinished_restore() -> None:
     """Drop the schemas left by a killed restore, after terminating any of its tools still connected."""
-    target = _target()
-    mark = f"{target}{MARK}"
+    target = _get_target_schema()
+    mark = f"{target}{MARKER_SUFFIX}"
     with transaction.atomic(), connection.cursor() as cursor:
-        if not schemas.exists(cursor, mark):
+        if not schemas.schema_exists(cursor, mark):
             return
         cursor.execute(
             "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE application_name = %s "
             "AND datname = current_database() AND pid <> pg_backend_pid()",
-            [application(target)[:63]],
+            [format_application_name(target)[:63]],
         )
-        for name in {schemas.noted(cursor, mark), target} - {""}:
-            cursor.execute(f'DROP SCHEMA IF EXISTS "{schemas.check(name)}" CASCADE')
+        for name in {schemas.get_schema_comment(cursor, mark), target} - {""}:
+            cursor.execute(f'DROP SCHEMA IF EXISTS "{schemas.validate_schema_name(name)}" CASCADE')
         cursor.execute(f'DROP SCHEMA "{mark}"')
 
 
-def end() -> None:
+def drop_restore_marker() -> None:
     """Drop the restore marker schema, once everything is verified and in place."""
     if connection.vendor == "postgresql":
         with connection.cursor() as cursor:
-            cursor.execute(f'DROP SCHEMA IF EXISTS "{_target()}{MARK}"')
+            cursor.execute(f'DROP SCHEMA IF EXISTS "{_get_target_schema()}{MARKER_SUFFIX}"')
 
 
-def settle(work: Path, home: Path) -> None:
+def move_restore_into_place(work: Path, home: Path) -> None:
     """Move the verified files, and lastly the database, into the home; an interrupted move can be resumed."""
     (work / SETTLING).touch()
     shutil.rmtree(work / "tmp", ignore_errors=True)
     for name in ("files", "mulin.sqlite3"):
         if (work / name).exists():
             (work / name).replace(home / name)
-    end()
+    drop_restore_marker()
     shutil.rmtree(work)

@@ -22,7 +22,7 @@ from typing import Protocol
 
 from mulin import __version__
 
-FURNITURE = frozenset(
+HELPER_MODULES = frozenset(
     {"cluster", "command", "contract", "pabulib", "report"}
 )  # modules of this package that measure nothing
 
@@ -78,7 +78,7 @@ class Figure:
         return asdict(self) | {"ratio": self.ratio, "reached": self.reached}
 
 
-class Bench(Protocol):
+class BenchmarkModule(Protocol):
     """The interface that every benchmark module implements."""
 
     TITLE: str
@@ -97,40 +97,40 @@ class Timing:
     rounds: int
 
 
-def cpu_s() -> float:
+def get_cpu_seconds() -> float:
     """Return the user and system CPU seconds of this process and its finished children."""
     own, children = resource.getrusage(resource.RUSAGE_SELF), resource.getrusage(resource.RUSAGE_CHILDREN)
     return own.ru_utime + own.ru_stime + children.ru_utime + children.ru_stime
 
 
-def interleave(rounds: int, **contestants: Callable[[], object]) -> dict[str, Timing]:
+def time_interleaved(rounds: int, **contestants: Callable[[], object]) -> dict[str, Timing]:
     """Time the given callables in alternation for several rounds, and return each one's medians."""
     walls: dict[str, list[float]] = {name: [] for name in contestants}
     cpus: dict[str, list[float]] = {name: [] for name in contestants}
     for _ in range(rounds):
         for name, contestant in contestants.items():
-            wall, cpu = time.perf_counter(), cpu_s()
+            wall, cpu = time.perf_counter(), get_cpu_seconds()
             contestant()
             walls[name].append(time.perf_counter() - wall)
-            cpus[name].append(cpu_s() - cpu)
+            cpus[name].append(get_cpu_seconds() - cpu)
     return {name: Timing(statistics.median(walls[name]), statistics.median(cpus[name]), rounds) for name in contestants}
 
 
-def peer_installed(module: str) -> bool:
+def is_peer_installed(module: str) -> bool:
     """Return whether a comparison library from the optional `bench` dependency group can be imported."""
     return importlib.util.find_spec(module) is not None
 
 
-def peak_memory_mb() -> float:
+def get_peak_memory_mb() -> float:
     """Return the peak resident memory of this process or of its largest finished child, in MB."""
     return max(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)) / 1024
 
 
-def names() -> list[str]:
-    return sorted(module.name for module in pkgutil.iter_modules(__path__) if module.name not in FURNITURE)
+def list_benchmark_names() -> list[str]:
+    return sorted(module.name for module in pkgutil.iter_modules(__path__) if module.name not in HELPER_MODULES)
 
 
-def load(name: str) -> Bench:
+def load_benchmark(name: str) -> BenchmarkModule:
     """Import a benchmark module by its name.
 
     Raises
@@ -138,12 +138,12 @@ def load(name: str) -> Bench:
     Missing
         There is no bench of that name.
     """
-    if name not in names():
-        raise Missing(f"没有叫 {name} 的测量；有：{'、'.join(names())}")
+    if name not in list_benchmark_names():
+        raise Missing(f"没有叫 {name} 的测量；有：{'、'.join(list_benchmark_names())}")
     return importlib.import_module(f"{__name__}.{name}")
 
 
-def row(figure: Figure) -> str:
+def format_figure_line(figure: Figure) -> str:
     """Format a benchmark figure as one line of terminal output."""
     value = "—" if figure.value is None else f"{figure.value:,.4g}"
     parts = [f"{figure.name:34} {value:>12} {figure.unit:6}"]
@@ -156,11 +156,11 @@ def row(figure: Figure) -> str:
     return "  ".join([*parts, figure.note] if figure.note else parts)
 
 
-def as_json(name: str, figures: list[Figure], options: Options) -> dict[str, object]:
+def build_result_json(name: str, figures: list[Figure], options: Options) -> dict[str, object]:
     """Build the JSON-ready result of one benchmark, as published with every release."""
     return {
         "bench": name,
-        "title": load(name).TITLE,
+        "title": load_benchmark(name).TITLE,
         "version": __version__,
         "python": platform.python_version(),
         "cores": os.cpu_count(),

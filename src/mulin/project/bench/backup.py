@@ -13,9 +13,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from mulin.project.bench import Figure, Missing, Options
-from mulin.project.bench.cluster import database_url
+from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
-from mulin.project.bench.pages.town import FULL, QUICK, Size
+from mulin.project.bench.pages.town import FULL, QUICK, TownSize
 
 A_MINUTE, FOR_MB = 60.0, 150
 TITLE = "Backup: a set of a whole sub-district, its restore with every check, and the nightly drill"
@@ -25,23 +25,25 @@ def run(options: Options) -> Iterator[Figure]:
     """Build or reuse the benchmark town, then time the backup, restore and drill commands."""
     size, rounds = (QUICK, 1) if options.quick else (FULL, 3)
     with ExitStack() as stack:
-        url = stack.enter_context(database_url(options))
-        town.set_up(size, url)
+        url = stack.enter_context(provide_database_url(options))
+        town.set_up_django_for_town(size, url)
         town.build_town(size)
-        town.leave()
+        town.close_database_connections()
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
-        yield from _figures(size, url, folder, rounds)
+        yield from _bench_backup_commands(size, url, folder, rounds)
 
 
-def _figures(size: Size, url: str, folder: Path, rounds: int) -> Iterator[Figure]:
+def _bench_backup_commands(size: TownSize, url: str, folder: Path, rounds: int) -> Iterator[Figure]:
     env = {**os.environ, "MULIN_HOME": str(size.folder), "DATABASE_URL": url, "MULIN_BACKUP_DIR": str(folder)}
     took: dict[str, list[float]] = {"backup": [], "restore": [], "drill": []}
     for turn in range(rounds):
-        took["backup"].append(_mulin(["backup"], env))
+        took["backup"].append(_time_mulin_command(["backup"], env))
         if not url:  # PostgreSQL is restored into another database, which the drill makes and drops
             home = str(folder / f"home{turn}")
-            took["restore"].append(_mulin(["restore", str(folder), "--to-home", home], {**env, "DATABASE_URL": ""}))
-        took["drill"].append(_mulin(["drill"], env))
+            took["restore"].append(
+                _time_mulin_command(["restore", str(folder), "--to-home", home], {**env, "DATABASE_URL": ""})
+            )
+        took["drill"].append(_time_mulin_command(["drill"], env))
     drilled = A_MINUTE
     if not url:
         files = [size.folder / "mulin.sqlite3", *(size.folder / "files").rglob("*")]
@@ -57,7 +59,7 @@ def _figures(size: Size, url: str, folder: Path, rounds: int) -> Iterator[Figure
     yield Figure("load", round(os.getloadavg()[0], 1), note="of the machine, when this ended")
 
 
-def _mulin(words: list[str], env: dict[str, str]) -> float:
+def _time_mulin_command(words: list[str], env: dict[str, str]) -> float:
     began = time.perf_counter()
     done = subprocess.run(  # noqa: S603 - ourselves
         [sys.executable, "-m", "mulin", *words], env=env, capture_output=True, text=True, check=False

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from mulin.engines import budget
-from mulin.project.bench import Figure, Options, interleave, peer_installed
-from mulin.project.bench.pabulib import Poll, made_up, polls
+from mulin.project.bench import Figure, Options, is_peer_installed, time_interleaved
+from mulin.project.bench.pabulib import Poll, generate_budget_poll, load_budget_polls
 
 TITLE = "Budget: most ticks and Equal Shares with add1, beside pabutools and official results"
 PEER, ROUNDS = "pabutools", 3
@@ -20,22 +20,22 @@ RULES: dict[str, Callable[..., budget.Outcome]] = {
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure the speed of the participatory budget rules and check their winners."""
-    found = polls(options)
+    found = load_budget_polls(options)
     for poll in found:
         if poll.rule == "equalshares/add1":
             chosen = set(RULES["shares"](poll.costs, poll.ballots, poll.money).chosen)
             right = len(chosen & poll.selected) - len(chosen - poll.selected)
             yield Figure(f"official.{poll.name}", right, target=len(poll.selected), at_most=False, note="winners")
     for name in RULES:
-        yield from _beside_peer(name, found)
-    large = made_up(3000, 20)
-    took = interleave(3, ours=lambda: budget.equal_shares(large.costs, large.ballots, large.money))["ours"]
+        yield from _compare_with_pabutools(name, found)
+    large = generate_budget_poll(3000, 20)
+    took = time_interleaved(3, ours=lambda: budget.equal_shares(large.costs, large.ballots, large.money))["ours"]
     yield Figure(
         "survey3000.cpu_s", took.cpu_s, "s", 3, note="made up: 20 options, steps of one percent, as in surveys"
     )
 
 
-def _peer(rule: str, poll: Poll) -> set[str]:
+def _compute_pabutools_winners(rule: str, poll: Poll) -> set[str]:
     """Return pabutools' winners for the same poll, with equal ballots grouped and ties in listed order."""
     election, rules, ties = (importlib.import_module(f"{PEER}.{part}") for part in ("election", "rules", "tiebreaking"))
     projects = {key: election.Project(key, cost) for key, cost in poll.costs.items() if cost <= poll.money}
@@ -52,17 +52,17 @@ def _peer(rule: str, poll: Poll) -> set[str]:
     return {one.name for one in rules.method_of_equal_shares(instance, profile, voter_budget_increment=1, **how)}
 
 
-def _beside_peer(rule: str, found: list[Poll]) -> Iterator[Figure]:
-    there = peer_installed(PEER)
+def _compare_with_pabutools(rule: str, found: list[Poll]) -> Iterator[Figure]:
+    there = is_peer_installed(PEER)
     ours, theirs, differing, tied = [], [], [], []
     for poll in found:
         runs: dict[str, Callable[[], object]] = {"ours": partial(RULES[rule], poll.costs, poll.ballots, poll.money)}
         outcome = RULES[rule](poll.costs, poll.ballots, poll.money)
         tied += [f"{poll.name} ({' = '.join(tie)})" for tie in outcome.ties]
         if there:
-            runs["peer"] = partial(_peer, rule, poll)
-            differing += [poll.name] if _peer(rule, poll) != set(outcome.chosen) else []
-        took = interleave(ROUNDS, **runs)
+            runs["peer"] = partial(_compute_pabutools_winners, rule, poll)
+            differing += [poll.name] if _compute_pabutools_winners(rule, poll) != set(outcome.chosen) else []
+        took = time_interleaved(ROUNDS, **runs)
         ours.append(took["ours"].cpu_s)
         theirs += [took["peer"].cpu_s] if there else []
     yield Figure(f"{rule}.ties", len(tied), note="; ".join(tied))

@@ -17,7 +17,7 @@ from mulin.project.bench import Missing, Options
 
 
 @dataclass
-class Server:
+class TemporaryPostgres:
     """A throwaway PostgreSQL cluster with durable commits, reached over a Unix socket."""
 
     folder: Path
@@ -30,7 +30,7 @@ class Server:
 
     @classmethod
     @contextmanager
-    def run_temporarily(cls) -> Iterator[Server]:
+    def run_temporarily(cls) -> Iterator[TemporaryPostgres]:
         """Start a new PostgreSQL cluster, and stop and delete it when the context ends."""
         found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), reverse=True)
         initdb = str(found[0]) if found else shutil.which("initdb")
@@ -89,12 +89,12 @@ class Server:
 
 
 @contextmanager
-def database_url(options: Options, given: str = "") -> Iterator[str]:
+def provide_database_url(options: Options, given: str = "") -> Iterator[str]:
     """Yield the DATABASE_URL to benchmark: empty for SQLite, else the given one or a temporary server's."""
     if options.database != "postgresql":
         yield ""
     elif given:
         yield given
     else:
-        with Server.run_temporarily() as server:
+        with TemporaryPostgres.run_temporarily() as server:
             yield server.url

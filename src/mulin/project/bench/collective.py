@@ -13,8 +13,8 @@ from typing import Any
 
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.rules.sharing import apportion_by_stakes
-from mulin.project.bench import Figure, Options, interleave
-from mulin.project.bench.cluster import database_url
+from mulin.project.bench import Figure, Options, time_interleaved
+from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
 
 TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 contracts read in; a village's board"
@@ -24,46 +24,46 @@ ASSETS, LEASES = 40, 30  # of the village whose board is measured
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure apportionment, spreadsheet import and the public board in a temporary database."""
-    yield from sharing(20 if options.quick else SUMS)
+    yield from bench_apportionment(20 if options.quick else SUMS)
     with ExitStack() as stack:
-        url = stack.enter_context(database_url(options))
-        town.at(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
+        url = stack.enter_context(provide_database_url(options))
+        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
         # Django is only set up by the call above, so these imports cannot be at the top.
         from django.db import connection  # noqa: PLC0415
 
         from mulin.project.demo import build  # noqa: PLC0415
 
         stack.callback(connection.close)
-        build.make_tables()
-        yield from stored(ROWS)
+        build.migrate_database()
+        yield from bench_import_and_board(ROWS)
 
 
-def sharing(sums: int) -> Iterator[Figure]:
+def bench_apportionment(sums: int) -> Iterator[Figure]:
     """Time apportioning a sum among 5,000 random stakes, and check that no fen is lost for random sums."""
     chance = random.Random(0)  # noqa: S311
     stakes = [chance.randint(1, 3000) for _ in range(MEMBERS)]
-    took = interleave(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
+    took = time_interleaved(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
     yield Figure("share5000.cpu_s", took.cpu_s, "s", 9, target=0.1)
     tried = [chance.randint(1, 10 ** chance.randint(0, 11)) for _ in range(sums)]
     off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in tried)
     yield Figure("share5000.fen_off", off, target=0, note=f"over {sums} sums")
 
 
-def _read_in(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
+def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
     """Import the asset and contract XLSX files into the database, including the data for an undo."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.project.imports import history, lists  # noqa: PLC0415
-    from mulin.project.spreadsheet import fields, read  # noqa: PLC0415
+    from mulin.project.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
 
     for code, data in files:
-        kind, sheet = lists.KINDS[code], read(data)
-        source = history.begin(kind=code, name=code, data=data, by=SYSTEM, now=now)
-        mapped = fields.guess(kind.fields, sheet.head)
-        plan = lists.bring_in(kind, sheet, mapped, by=SYSTEM, now=now, community=place, source=source)
+        kind, sheet = lists.IMPORT_TYPES[code], read_spreadsheet(data)
+        source = history.create_import_record(kind=code, name=code, data=data, by=SYSTEM, now=now)
+        mapped = fields.guess_column_mapping(kind.fields, sheet.head)
+        plan = lists.import_list(kind, sheet, mapped, by=SYSTEM, now=now, community=place, source=source)
         assert not plan.problems, plan.problems[:3]  # noqa: S101
 
 
-def _sheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
+def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
     from mulin.core.csv_export import build_xlsx  # noqa: PLC0415
 
     kinds = ("店面", "厂房", "鱼塘", "土地")
@@ -88,7 +88,7 @@ def _sheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
     ]
 
 
-def stored(rows: int) -> Iterator[Figure]:
+def bench_import_and_board(rows: int) -> Iterator[Figure]:
     """Time a large spreadsheet import, and the public board of a village with three years of rent."""
     from django.test import Client  # noqa: PLC0415
     from django.urls import reverse  # noqa: PLC0415
@@ -109,12 +109,12 @@ def stored(rows: int) -> Iterator[Figure]:
     _large, kept = (
         books.open_books(place=one, kind="collective", name=f"{one.name}合作社", **acting) for one in (large, usual)
     )
-    files, cpu, wall = _sheets(rows, rows, today.year), time.process_time(), time.perf_counter()
-    _read_in(large, files, now)
+    files, cpu, wall = _build_spreadsheets(rows, rows, today.year), time.process_time(), time.perf_counter()
+    _import_spreadsheets(large, files, now)
     note = f"{rows:,} assets and {rows:,} contracts, XLSX; wall {time.perf_counter() - wall:.1f} s"
     yield Figure("read_in.cpu_s", time.process_time() - cpu, "s", target=5, note=note)
 
-    _read_in(usual, _sheets(ASSETS, LEASES, today.year), now)
+    _import_spreadsheets(usual, _build_spreadsheets(ASSETS, LEASES, today.year), now)
     came = [
         (row, due.day, due.fen, due.day, "", None)
         for row in kept.contracts.all()
@@ -132,7 +132,7 @@ def stored(rows: int) -> Iterator[Figure]:
     note = f"{ASSETS} assets, {LEASES} leases, {len(came)} rents"
     with measuring.after_writing():
         ask()
-        queries_asked, anew = len(measuring.questions(ask)), interleave(15, ours=ask)["ours"].cpu_s * 1e3
+        queries_asked, anew = len(measuring.questions(ask)), time_interleaved(15, ours=ask)["ours"].cpu_s * 1e3
     yield Figure("board.queries", queries_asked, note=note)
     yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
-    yield Figure("board.cpu_ms", interleave(15, ours=ask)["ours"].cpu_s * 1e3, "ms", 15)
+    yield Figure("board.cpu_ms", time_interleaved(15, ours=ask)["ours"].cpu_s * 1e3, "ms", 15)

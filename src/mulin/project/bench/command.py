@@ -18,7 +18,7 @@ from typing import Any
 
 from mulin.project import bench
 from mulin.project.bench import contract, report
-from mulin.project.ready import load_libraries
+from mulin.project.ready import preload_slow_libraries
 
 FILES = ("train", "test", "topics", "pbf", "pmed")
 
@@ -36,63 +36,67 @@ def add_parser(commands: Any) -> None:
     one.add_argument("--markdown", type=Path, metavar="FILE", help="write them into the page docs/benchmarks.md")
     for name in ("data", *FILES):
         one.add_argument(f"--{name}", type=Path)
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_bench_command)
 
 
-def run(args: argparse.Namespace) -> int:
+def run_bench_command(args: argparse.Namespace) -> int:
     """List the benchmarks, or run them and write their results; return the exit status."""
     if args.list:
-        for name in bench.names():
-            print(f"{name:10} {bench.load(name).TITLE}")
+        for name in bench.list_benchmark_names():
+            print(f"{name:10} {bench.load_benchmark(name).TITLE}")
         return 0
-    results = [_apart(name, args) for name in bench.names()] if args.all else [_here(args.name, args)]
+    results = (
+        [_run_in_subprocess(name, args) for name in bench.list_benchmark_names()]
+        if args.all
+        else [_run_in_process(args.name, args)]
+    )
     if args.json:
         kept: Any = results if args.all else results[0]
         args.json.write_text(json.dumps(kept, ensure_ascii=False, indent=1), encoding="utf-8")
     if args.markdown:
-        report.keep(results, args.markdown)
+        report.save_results_and_page(results, args.markdown)
     return 2 if any(result["problem"] for result in results) else 0
 
 
-def _options(args: argparse.Namespace) -> bench.Options:
+def _build_options(args: argparse.Namespace) -> bench.Options:
     data = args.data or (Path(os.environ["MULIN_DATA"]) if os.environ.get("MULIN_DATA") else None)
     files = {key: getattr(args, key) for key in FILES if getattr(args, key)}
     return bench.Options(data=data, database=args.database, quick=args.quick, million=args.million, files=files)
 
 
-def _here(name: str, args: argparse.Namespace) -> dict[str, Any]:
+def _run_in_process(name: str, args: argparse.Namespace) -> dict[str, Any]:
     """Run one benchmark, printing its figures as they come and then the cost of the run itself."""
-    options = _options(args)
+    options = _build_options(args)
     print(f"== {name}")
     figures: list[bench.Figure] = []
     problem = ""
 
     def say(figure: bench.Figure) -> None:
         figures.append(figure)
-        print(bench.row(figure), flush=True)
+        print(bench.format_figure_line(figure), flush=True)
 
     # Loaded before the timers start, so that import time is not counted.
-    load_libraries()
-    measured = report.measured(datetime.now(UTC), os.getloadavg())
-    wall, cpu = time.perf_counter(), bench.cpu_s()
+    preload_slow_libraries()
+    measured = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
+    wall, cpu = time.perf_counter(), bench.get_cpu_seconds()
     try:
-        for figure in bench.load(name).run(options):
+        for figure in bench.load_benchmark(name).run(options):
             say(figure)
     except bench.Missing as missing:
         problem = str(missing)
         print(f"不能测量：{problem}")
     if figures:
-        wall, cpu = time.perf_counter() - wall, bench.cpu_s() - cpu
+        wall, cpu = time.perf_counter() - wall, bench.get_cpu_seconds() - cpu
         say(bench.Figure("run.cpu_s", round(cpu, 1), "s", note=f"the whole bench; wall {wall:.1f} s"))
-        say(bench.Figure("run.peak_mb", round(bench.peak_memory_mb()), "MB"))
-    missing_here = contract.unmeasured(name, (figure.name for figure in figures if figure.value is not None))
+        say(bench.Figure("run.peak_mb", round(bench.get_peak_memory_mb()), "MB"))
+    missing_here = contract.list_missing_figures(name, (figure.name for figure in figures if figure.value is not None))
     for gap in missing_here:
         print(f"{gap:34} {'—':>12}        missing")
-    found = bench.as_json(name, figures, options)
+    found = bench.build_result_json(name, figures, options)
     return found | {"measured": measured, "problem": problem, "missing": missing_here}
 
 
-def _apart(name: str, args: argparse.Namespace) -> dict[str, Any]:
+def _run_in_subprocess(name: str, args: argparse.Namespace) -> dict[str, Any]:
     """Run one benchmark in a subprocess, so that its memory use and settings are isolated."""
     with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder:
         file = Path(folder) / "figures.json"
@@ -105,6 +109,6 @@ def _apart(name: str, args: argparse.Namespace) -> dict[str, Any]:
         if file.is_file():
             result: dict[str, Any] = json.loads(file.read_text(encoding="utf-8"))
             return result
-    empty = bench.as_json(name, [], _options(args))
-    empty["measured"] = report.measured(datetime.now(UTC), os.getloadavg())
-    return empty | {"problem": f"it broke off with status {status}", "missing": contract.unmeasured(name, ())}
+    empty = bench.build_result_json(name, [], _build_options(args))
+    empty["measured"] = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
+    return empty | {"problem": f"it broke off with status {status}", "missing": contract.list_missing_figures(name, ())}

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 PAGES = ("home", "matter_list", "matter_detail", "thread_public", "desk", "intake_post", "register")
 VOICE = ("intake.p95_ms", "list.p95_ms", "search.p95_ms", "topics_refresh.cpu_s")
-BINDING: dict[str, tuple[str, ...]] = {
+REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
     "backup": ("backup.s", "restore.s", "drill.s", "mb"),
     "budget": ("ticks.same_winners", "ticks.cpu_s", "shares.same_winners", "shares.cpu_s"),
     "culture": ("draw10000.script_cpu_s", "draw10000.equal", "roll40.cpu_ms", "phones30.longer_ms"),
@@ -84,7 +84,7 @@ BINDING: dict[str, tuple[str, ...]] = {
 }
 
 
-def unmeasured(bench: str, measured: Iterable[str]) -> list[str]:
+def list_missing_figures(bench: str, measured: Iterable[str]) -> list[str]:
     """Return the names of a benchmark's required figures that were not measured."""
     there = set(measured)
-    return [name for name in BINDING.get(bench, ()) if name not in there]
+    return [name for name in REQUIRED_FIGURES.get(bench, ()) if name not in there]

@@ -16,7 +16,7 @@ from pathlib import Path
 from mulin.engines import sample
 from mulin.engines.sample.lots import SCRIPT
 from mulin.project.bench import Figure, Options
-from mulin.project.bench.cluster import database_url
+from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
 
 TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
@@ -29,26 +29,26 @@ def run(options: Options) -> Iterator[Figure]:
     The database is temporary, unless PostgreSQL is chosen and DATABASE_URL is set.
     """
     rounds = 3 if options.quick else 9
-    yield from draw(rounds)
+    yield from bench_lottery_script(rounds)
     with ExitStack() as stack:
-        url = stack.enter_context(database_url(options, os.environ.get("DATABASE_URL", "")))
-        town.at(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
-        stack.callback(town.leave)
+        url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
+        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
+        stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
         from mulin.project.bench.pages import activities, phones  # noqa: PLC0415
         from mulin.project.demo import build  # noqa: PLC0415
 
-        build.make_tables()
-        yield from activities.roll(3 * rounds)
-        yield from phones.watching(rounds // 3)
+        build.migrate_database()
+        yield from activities.bench_attendance_roll(3 * rounds)
+        yield from phones.bench_film_streaming(rounds // 3)
 
 
-def _children_s() -> float:
+def _get_child_cpu_seconds() -> float:
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
 
 
-def draw(rounds: int) -> Iterator[Figure]:
+def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     """Time the published lottery script in its own process, start-up included, and compare its result."""
     chance = random.Random(0)  # noqa: S311
     tickets = [
@@ -62,9 +62,9 @@ def draw(rounds: int) -> Iterator[Figure]:
         Path(folder, "draw.py").write_text(SCRIPT, "utf-8")
         Path(folder, "draw.txt").write_text(f"{WORDS}\n{DAY}\n{PLACES}\n{sample.list_text(tickets)}\n", "utf-8")
         for _ in range(rounds):
-            before = _children_s()
+            before = _get_child_cpu_seconds()
             said = subprocess.check_output([sys.executable, "-I", "draw.py", "draw.txt"], cwd=folder, text=True)
-            spent.append(_children_s() - before)
+            spent.append(_get_child_cpu_seconds() - before)
     note = f"{sum(one.slips for one in tickets):,} slips"
     yield Figure("draw10000.script_cpu_s", round(statistics.median(spent), 3), "s", rounds, target=0.2, note=note)
     same = sum(one == other for one, other in zip(ours[1:], said.splitlines()[1:], strict=True))

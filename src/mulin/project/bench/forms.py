@@ -8,7 +8,7 @@ from datetime import date, timedelta
 from functools import partial
 
 from mulin.engines.workbook import Layout, Value, fill_sheet, read_form
-from mulin.project.bench import Figure, Missing, Options, interleave
+from mulin.project.bench import Figure, Missing, Options, time_interleaved
 
 TITLE = "a superior's form read, filled and read again, beside openpyxl"
 HEADS = (
@@ -31,7 +31,7 @@ FIRST, LAST, ROWS = 4, 7, 5000  # the ruled rows of the blank form, and the resi
 Rows = list[dict[int, Value]]
 
 
-def build_form() -> bytes:
+def build_blank_form() -> bytes:
     """Build a blank XLSX list with a title, four ruled rows with a formula, a drop-down, a total and a footer."""
     import openpyxl  # noqa: PLC0415 - slow to load
     from openpyxl.styles import Border, Side  # noqa: PLC0415
@@ -56,7 +56,7 @@ def build_form() -> bytes:
     return out.getvalue()
 
 
-def invent_rows(count: int) -> Rows:
+def generate_resident_rows(count: int) -> Rows:
     """Return the cell values of `count` invented residents, keyed by column."""
     days = (date(1928, 1, 1) + timedelta(days=number * 37 % 6500) for number in range(count))
     return [
@@ -101,15 +101,15 @@ def fill_with_openpyxl(form: bytes, rows: Rows) -> bytes:
 
 def run(options: Options) -> Iterator[Figure]:
     """Time filling a form with 5,000 rows against openpyxl, and the growth at 50,000 rows."""
-    form, rows, rounds = build_form(), invent_rows(10 * ROWS), 3 if options.quick else 7
+    form, rows, rounds = build_blank_form(), generate_resident_rows(10 * ROWS), 3 if options.quick else 7
     ours = partial(fill_with_mulin, form, rows[:ROWS])
-    timed = interleave(rounds, ours=ours, peer=partial(fill_with_openpyxl, form, rows[:ROWS]))
+    timed = time_interleaved(rounds, ours=ours, peer=partial(fill_with_openpyxl, form, rows[:ROWS]))
     own, peer = timed["ours"].cpu_s, timed["peer"].cpu_s
     note = (
         "CPU: layout, 5,000 ruled rows, formulas computed, the file read again; openpyxl only loads, writes and saves"
     )
     yield Figure("fill5000.cpu_s", own, "s", rounds, "openpyxl", peer, note=note)
     yield Figure("fill5000.ratio_openpyxl", own / peer, "", rounds, target=1.0)
-    timed = interleave(rounds // 2, ours=ours, tenfold=partial(fill_with_mulin, form, rows))
+    timed = time_interleaved(rounds // 2, ours=ours, tenfold=partial(fill_with_mulin, form, rows))
     growth = timed["tenfold"].cpu_s / timed["ours"].cpu_s
     yield Figure("tenfold.ratio", growth, "", rounds // 2, target=12.0, note="CPU: 50,000 rows over 5,000")

@@ -20,7 +20,7 @@ from urllib.parse import unquote
 
 from mulin.engines import ledger
 from mulin.project.bench import Figure, Missing, Options
-from mulin.project.bench.cluster import Server
+from mulin.project.bench.cluster import TemporaryPostgres
 
 TITLE = "Ledger: single posts, batches, the hot pool, eight writers on SQLite, crashes under load"
 
@@ -68,21 +68,21 @@ SELECT func_post(gen_random_uuid()::text, :a, :b, 5);
 def run(options: Options) -> Iterator[Figure]:
     """Measure ledger throughput on PostgreSQL and SQLite, and its consistency after server crashes."""
     rounds, seconds = (1, 2.0) if options.quick else (3, 4.0)
-    with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder, Server.run_temporarily() as server:
-        _populate(server.url)
-        yield from _rates(server, rounds, seconds)
-        yield from _sqlite(Path(folder), seconds * 2)
-        yield from _crashes(server, Path(folder), 2 if options.quick else 10)
+    with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder, TemporaryPostgres.run_temporarily() as server:
+        _create_tables_and_accounts(server.url)
+        yield from _bench_transfer_rates(server, rounds, seconds)
+        yield from _bench_sqlite_writers(Path(folder), seconds * 2)
+        yield from _bench_crash_recovery(server, Path(folder), 2 if options.quick else 10)
 
 
-def _rates(server: Server, rounds: int, seconds: float) -> Iterator[Figure]:
+def _bench_transfer_rates(server: TemporaryPostgres, rounds: int, seconds: float) -> Iterator[Figure]:
     """Measure the transfers per second of each implementation in alternation, then audit the ledger."""
     contestants = {"post": 4, "orm": 4, "function": 4, "batch": 1, "hot_orm": 4, "hot": 1}  # processes
     rates = {name: list[float]() for name in (*contestants, "pgbench")}
     work = {name: list[float]() for name in contestants}
     for turn in range(rounds):
         for name, workers in contestants.items():
-            told = _together(name, server.url, workers, seconds, f"{name}{turn}")
+            told = _run_writers(name, server.url, workers, seconds, f"{name}{turn}")
             rates[name].append(told.rate)
             work[name].append(told.cpu_us)
         rates["pgbench"].append(server.run_pgbench(PGBENCH, seconds))
@@ -95,19 +95,19 @@ def _rates(server: Server, rounds: int, seconds: float) -> Iterator[Figure]:
         yield Figure(f"{name}.cpu_us", mine, "us", rounds, orm, theirs, note="a transfer, writer and server together")
     yield Figure("pgbench.per_s", per["pgbench"], "1/s", rounds, note="8 clients, one function, no chain, no rules")
     yield Figure("batch.ratio_pgbench", per["batch"] / per["pgbench"], "x", rounds, target=0.4, at_most=False)
-    store = ledger.PostgresStore(_connect(server.url), POLICIES)
+    store = ledger.PostgresStore(_connect_postgres(server.url), POLICIES)
     found = ledger.audit(store.rows(), store.accounts(), store.head())
     yield Figure("audit.findings", float(len(found)), "", target=0, note=f"{store.head()[0]:,} rows replayed")
 
 
-def _sqlite(folder: Path, seconds: float) -> Iterator[Figure]:
+def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
     path = folder / "ledger.db"
-    store = ledger.SqliteStore(_sqlite_connection(path), POLICIES)
+    store = ledger.SqliteStore(_connect_sqlite(path), POLICIES)
     store.create()
-    _accounts(store)
-    single = _together("sqlite", str(path), 1, seconds, "s1")
-    eight = _together("sqlite", str(path), 8, seconds, "s8")
-    batch = _together("sqlite_batch", str(path), 1, seconds, "sb")
+    _open_accounts(store)
+    single = _run_writers("sqlite", str(path), 1, seconds, "s1")
+    eight = _run_writers("sqlite", str(path), 8, seconds, "s8")
+    batch = _run_writers("sqlite_batch", str(path), 1, seconds, "sb")
     found = ledger.audit(store.rows(), store.accounts(), store.head())
     yield Figure("sqlite8.errors", float(eight.errors + len(found)), "", target=0)
     yield Figure("sqlite8.worst_wait_s", eight.worst, "s", target=1)
@@ -115,19 +115,19 @@ def _sqlite(folder: Path, seconds: float) -> Iterator[Figure]:
     yield Figure("sqlite_batch.per_s", batch.rate, "1/s", peer="single posts", peer_value=single.rate)
 
 
-def _crashes(server: Server, folder: Path, crashes: int) -> Iterator[Figure]:
+def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int) -> Iterator[Figure]:
     """Crash PostgreSQL under eight writers, retry unanswered transfers, and count lost or doubled ones."""
     lost = doubled = drift = unanswered = acknowledged = 0
     draw = random.Random(7)  # noqa: S311 - seeded, so that a run can be repeated
     for crash in range(crashes):
         notes = [folder / f"ack-{crash}-{n}" for n in range(8)]
-        writers = [_worker("crash", server.url, f"c{crash}-{n}", 60, notes[n]) for n in range(8)]
-        _go(writers)
+        writers = [_spawn_writer("crash", server.url, f"c{crash}-{n}", 60, notes[n]) for n in range(8)]
+        _release_writers(writers)
         time.sleep(0.2 + draw.random() * 0.6)
         server.crash()
         for writer in writers:
             writer.communicate()
-        store = ledger.PostgresStore(_connect(server.url), POLICIES)
+        store = ledger.PostgresStore(_connect_postgres(server.url), POLICIES)
         asked = [line.split() for note in notes for line in note.read_text().splitlines()]
         answered = {key for word, key in asked if word == "done"}
         open_keys = [key for word, key in asked if word == "ask" and key not in answered]
@@ -135,7 +135,7 @@ def _crashes(server: Server, folder: Path, crashes: int) -> Iterator[Figure]:
         acknowledged, unanswered = acknowledged + len(answered), unanswered + len(open_keys)
         # Retried twice on purpose: the second retry must not post anything again.
         for _ in range(2):
-            ledger.post(store, [_command(key) for key in open_keys])
+            ledger.post(store, [_build_transfer(key) for key in open_keys])
         rows = list(store.rows())
         doubled += len(rows) - len({row.key for row in rows}) + len(open_keys) - len(store.find(open_keys))
         drift += len(ledger.audit(rows, store.accounts(), store.head()))
@@ -146,7 +146,7 @@ def _crashes(server: Server, folder: Path, crashes: int) -> Iterator[Figure]:
     yield Figure("crash.drift", float(drift), "", crashes, target=0, note="findings of the audit")
 
 
-def _command(key: str, src: int | None = None) -> ledger.Command:
+def _build_transfer(key: str, src: int | None = None) -> ledger.Command:
     """Build a transfer whose accounts follow from its key, so that a retry is the same command."""
     first, step = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
     one = first % ACCOUNTS
@@ -157,7 +157,7 @@ def _command(key: str, src: int | None = None) -> ledger.Command:
     )
 
 
-def _accounts(store: ledger.Store) -> None:
+def _open_accounts(store: ledger.Store) -> None:
     opened = [(1, "issue", None), (2, "debt", None), (POOL, "pool", -1_000_000_000)]
     opened += [(FIRST + n, "person", -1_000_000_000) for n in range(ACCOUNTS)]
     blank = ledger.Command("", "open", at=AT, made_by="w1", approved_by="w2")
@@ -168,24 +168,24 @@ def _accounts(store: ledger.Store) -> None:
     ledger.post(store, commands)
 
 
-def _connect(url: str) -> Any:
+def _connect_postgres(url: str) -> Any:
     import psycopg  # noqa: PLC0415 - only where PostgreSQL is measured
 
     return psycopg.connect(url, autocommit=True)
 
 
-def _populate(url: str) -> None:
-    connection = _connect(url)
+def _create_tables_and_accounts(url: str) -> None:
+    connection = _connect_postgres(url)
     store = ledger.PostgresStore(connection, POLICIES)
     store.create()
-    _accounts(store)
+    _open_accounts(store)
     connection.execute(PEER_TABLES + PEER_ROWS)
 
 
 # Writers in processes of their own
 
 
-class Sum(NamedTuple):
+class WriterTotals(NamedTuple):
     """The combined rate, errors, longest wait and CPU per transfer of a group of writer processes."""
 
     rate: float
@@ -194,7 +194,7 @@ class Sum(NamedTuple):
     cpu_us: float
 
 
-def _worker(mode: str, where: str, name: str, seconds: float, notes: Path | None = None) -> subprocess.Popen[str]:
+def _spawn_writer(mode: str, where: str, name: str, seconds: float, notes: Path | None = None) -> subprocess.Popen[str]:
     arguments = [mode, where, name, str(seconds), str(notes or "")]
     return subprocess.Popen(  # noqa: S603 - this very module
         [sys.executable, "-m", __name__, *arguments],
@@ -202,7 +202,7 @@ def _worker(mode: str, where: str, name: str, seconds: float, notes: Path | None
     )  # fmt: skip
 
 
-def _go(writers: list[subprocess.Popen[str]]) -> None:
+def _release_writers(writers: list[subprocess.Popen[str]]) -> None:
     """Wait until all writer processes are ready, then start them together."""
     for writer in writers:
         if writer.stdout is None or writer.stdout.readline() != "ready\n":
@@ -211,11 +211,11 @@ def _go(writers: list[subprocess.Popen[str]]) -> None:
         print("go", file=writer.stdin, flush=True)
 
 
-def _together(mode: str, where: str, workers: int, seconds: float, name: str) -> Sum:
-    writers = [_worker(mode, where, f"{name}-{n}", seconds) for n in range(workers)]
-    _go(writers)
+def _run_writers(mode: str, where: str, workers: int, seconds: float, name: str) -> WriterTotals:
+    writers = [_spawn_writer(mode, where, f"{name}-{n}", seconds) for n in range(workers)]
+    _release_writers(writers)
     told = [writer.communicate()[0].split() for writer in writers]
-    return Sum(
+    return WriterTotals(
         sum(int(done) / float(took) for done, took, *_ in told),
         sum(int(errors) for _, _, errors, *_ in told),
         max(float(worst) for *_, worst, _ in told),
@@ -223,14 +223,14 @@ def _together(mode: str, where: str, workers: int, seconds: float, name: str) ->
     )
 
 
-def _sqlite_connection(path: Path) -> sqlite3.Connection:
+def _connect_sqlite(path: Path) -> sqlite3.Connection:
     connection = sqlite3.connect(path, isolation_level=None, timeout=30)
     connection.execute("PRAGMA journal_mode = WAL")
     connection.execute("PRAGMA synchronous = FULL")
     return connection
 
 
-def _django(url: str) -> Any:
+def _connect_django(url: str) -> Any:
     """Configure Django for the benchmark's PostgreSQL cluster and return its connection."""
     from django.apps import apps  # noqa: PLC0415 - only in a writer's process
     from django.conf import settings  # noqa: PLC0415
@@ -244,9 +244,9 @@ def _django(url: str) -> Any:
     return connection
 
 
-def _orm(url: str, *, hot: bool) -> Any:
+def _build_orm_poster(url: str, *, hot: bool) -> Any:
     """Return a function that posts a transfer with plain Django ORM calls and sorted `select_for_update`."""
-    _django(url)
+    _connect_django(url)
     from django.db import models, transaction  # noqa: PLC0415
 
     def table(name: str, **columns: Any) -> Any:
@@ -264,7 +264,7 @@ def _orm(url: str, *, hot: bool) -> Any:
     )  # fmt: skip
 
     def post(key: str) -> int:
-        wanted = _command(key, POOL if hot else None)
+        wanted = _build_transfer(key, POOL if hot else None)
         with transaction.atomic():
             if transfer.objects.filter(key=key).exists():
                 return 0
@@ -283,12 +283,12 @@ def _orm(url: str, *, hot: bool) -> Any:
     return post
 
 
-def _function(url: str) -> Any:
+def _build_sql_function_poster(url: str) -> Any:
     """Return a function that posts a transfer through Django with the SQL function that pgbench calls."""
-    connection = _django(url)
+    connection = _connect_django(url)
 
     def post(key: str) -> int:
-        wanted = _command(key)
+        wanted = _build_transfer(key)
         with connection.cursor() as cursor:
             cursor.execute("SELECT func_post(%s, %s, %s, %s)", [key, wanted.src, wanted.dst, wanted.minutes])
         return 1
@@ -296,22 +296,22 @@ def _function(url: str) -> Any:
     return post
 
 
-def _poster(mode: str, where: str) -> Any:
+def _build_poster(mode: str, where: str) -> Any:
     """Return the function with which a writer process posts one key in the given mode."""
     if mode in {"orm", "hot_orm"}:
-        return _orm(where, hot=mode == "hot_orm")
+        return _build_orm_poster(where, hot=mode == "hot_orm")
     if mode == "function":
-        return _function(where)
+        return _build_sql_function_poster(where)
     src = POOL if mode == "hot" else None
     size = BATCH if mode in {"batch", "hot", "sqlite_batch"} else 1
     store: ledger.Store
     if mode.startswith("sqlite"):
-        store, queue = ledger.SqliteStore(_sqlite_connection(Path(where)), POLICIES), ledger.Turnstile(Path(where))
+        store, queue = ledger.SqliteStore(_connect_sqlite(Path(where)), POLICIES), ledger.Turnstile(Path(where))
     else:
-        store, queue = ledger.PostgresStore(_django(where).connection, POLICIES), None
+        store, queue = ledger.PostgresStore(_connect_django(where).connection, POLICIES), None
 
     def post(key: str) -> int:
-        commands = [_command(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
+        commands = [_build_transfer(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
         with queue.turn() if queue else nullcontext():
             results = ledger.post(store, commands)
         return sum(isinstance(result, ledger.Posted | ledger.Exists) for result in results)
@@ -319,7 +319,7 @@ def _poster(mode: str, where: str) -> Any:
     return post
 
 
-def _cpu(mode: str) -> float:
+def _get_writer_cpu_seconds(mode: str) -> float:
     """Return the CPU seconds of this writer plus, on PostgreSQL, those of its server process."""
     if mode.startswith("sqlite"):
         return time.process_time()
@@ -333,13 +333,13 @@ def _cpu(mode: str) -> float:
 
 def main(mode: str, where: str, name: str, seconds: float, notes: str) -> None:
     """Run one writer process: post until time is up, then print count, duration, errors, longest wait and CPU."""
-    post = _poster(mode, where)
+    post = _build_poster(mode, where)
     post(f"{name}-first")
     out = Path(notes or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
     print("ready", flush=True)
     sys.stdin.readline()
     done = errors = count = 0
-    worst, start, cpu = 0.0, time.perf_counter(), _cpu(mode)
+    worst, start, cpu = 0.0, time.perf_counter(), _get_writer_cpu_seconds(mode)
     while (now := time.perf_counter()) - start < seconds:
         key, count = f"{name}-{count}", count + 1
         # The key is logged before and after each post, so the crash test can tell which were acknowledged.
@@ -352,7 +352,7 @@ def main(mode: str, where: str, name: str, seconds: float, notes: str) -> None:
         worst = max(worst, time.perf_counter() - now)
         if posted:
             out.write(f"done {key}\n")
-    print(done, time.perf_counter() - start, errors, worst, _cpu(mode) - cpu, flush=True)
+    print(done, time.perf_counter() - start, errors, worst, _get_writer_cpu_seconds(mode) - cpu, flush=True)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ class Poll:
     selected: frozenset[str] = frozenset()
 
 
-def read(path: Path) -> Poll | None:
+def read_pabulib_file(path: Path) -> Poll | None:
     """Read a Pabulib `.pb` file with amounts rounded to whole units; return None unless voters tick options."""
     parts: dict[str, list[list[str]]] = {}
     rows: list[list[str]] = []
@@ -52,7 +52,7 @@ def read(path: Path) -> Poll | None:
     )
 
 
-def made_up(voters: int, options: int) -> Poll:
+def generate_budget_poll(voters: int, options: int) -> Poll:
     """Generate a poll with options of varying cost and appeal, and money for about a third of them."""
     rng = np.random.default_rng(voters)
     costs = {str(key): int(rng.integers(5, 100)) * 100 for key in range(options)}
@@ -61,11 +61,11 @@ def made_up(voters: int, options: int) -> Poll:
     return Poll(f"made-up {voters}", sum(costs.values()) // 3, costs, ballots)
 
 
-def polls(options: Options) -> list[Poll]:
+def load_budget_polls(options: Options) -> list[Poll]:
     """Load the polls in the `budgets` folder under `--data`, or generate three if no data is given."""
     if options.data is None:
-        return [made_up(voters, 8) for voters in (40, 200, 600)]
-    found = [poll for path in sorted((options.data / "budgets").glob("*.pb")) if (poll := read(path))]
+        return [generate_budget_poll(voters, 8) for voters in (40, 200, 600)]
+    found = [poll for path in sorted((options.data / "budgets").glob("*.pb")) if (poll := read_pabulib_file(path))]
     if not found:
         raise Missing(f"{options.data / 'budgets'} 里没有 Pabulib 的 .pb 文件")
     return found[::8] if options.quick else found

@@ -16,35 +16,35 @@ from scipy.spatial import KDTree
 
 from mulin.engines import pairing
 from mulin.engines.pairing.problem import Ints
-from mulin.project.bench import Figure, Options, interleave, peak_memory_mb, peer_installed
+from mulin.project.bench import Figure, Options, get_peak_memory_mb, is_peer_installed, time_interleaved
 
 TITLE = "Pairing: 50,000 helpers with 20,000 households, proven; a helper leaves"
 
-FULL, QUICK, NEAR = (50_000, 20_000), (12_000, 5_000), 50
+FULL, QUICK, NEAREST_HELPERS = (50_000, 20_000), (12_000, 5_000), 50
 
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure pairing on a generated town with enough and with too few helpers, and repairs after departures."""
     helpers, households = QUICK if options.quick else FULL
     rounds = 1 if options.quick else 3
-    problem, walk = _town(7, helpers, households)
-    yield from _match(problem, walk, rounds, f"{len(problem.rows):,} edges")
-    yield from _repairs(problem, 8 if options.quick else 20)
-    scarce = _scarce(problem)
-    yield from _match(
+    problem, walk = _generate_pairing_problem(7, helpers, households)
+    yield from _bench_matching(problem, walk, rounds, f"{len(problem.rows):,} edges")
+    yield from _bench_repairs(problem, 8 if options.quick else 20)
+    scarce = _make_helpers_scarce(problem)
+    yield from _bench_matching(
         scarce, walk, 1 if options.quick else 2, "12 helpers for 20 households, one each", prefix="scarce."
     )
-    yield Figure("peak_mb", peak_memory_mb(), "MB")
+    yield Figure("peak_mb", get_peak_memory_mb(), "MB")
 
 
-def _town(seed: int, helpers: int, households: int) -> tuple[pairing.Problem, Ints]:
+def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple[pairing.Problem, Ints]:
     """Generate clustered homes, linking each household to its 50 nearest helpers within half an hour's walk."""
     draw = np.random.default_rng(seed)
     centres = draw.uniform(0, 6_000, (60, 2))
     where = centres[draw.integers(0, 60, helpers)] + draw.normal(0, 350, (helpers, 2))
     asking = centres[draw.integers(0, 60, households)] + draw.normal(0, 350, (households, 2))
-    distance, col = KDTree(where).query(asking, k=NEAR, distance_upper_bound=1_800)
-    row = np.repeat(np.arange(households), NEAR)
+    distance, col = KDTree(where).query(asking, k=NEAREST_HELPERS, distance_upper_bound=1_800)
+    row = np.repeat(np.arange(households), NEAREST_HELPERS)
     far = ~np.isfinite(distance.ravel())
     rows, cols, walk = row[~far], col.ravel()[~far], distance.ravel()[~far]
     allowed = draw.random(len(rows)) < 0.84  # bans, sex, times that do not suit
@@ -62,14 +62,14 @@ def _town(seed: int, helpers: int, households: int) -> tuple[pairing.Problem, In
     return problem, walk.astype(np.int64)
 
 
-def _scarce(problem: pairing.Problem) -> pairing.Problem:
+def _make_helpers_scarce(problem: pairing.Problem) -> pairing.Problem:
     """Return the problem with too few helpers, of capacity one each, so that some households stay unpaired."""
     draw = np.random.default_rng(8)
     keep = draw.random(len(problem.helpers)) < 0.6 * len(problem.households) / len(problem.helpers)
     return replace(problem, capacity=keep.astype(np.int64))
 
 
-class _Bare:
+class _ScipyBaseline:
     """SciPy's bipartite matching on a prebuilt matrix, with no model building, prices or proof."""
 
     def __init__(self, problem: pairing.Problem) -> None:
@@ -93,7 +93,7 @@ class _Bare:
         return int(self.matrix[rows, cols].sum()) - self.households
 
 
-def _flow(problem: pairing.Problem) -> int:
+def _solve_with_ortools(problem: pairing.Problem) -> int:
     """Return the optimal objective from OR-Tools' minimum-cost flow, including building the model."""
     from ortools.graph.python import min_cost_flow  # noqa: PLC0415 - an optional peer
 
@@ -116,7 +116,7 @@ def _flow(problem: pairing.Problem) -> int:
     return int(net.optimal_cost())
 
 
-def _greedy(problem: pairing.Problem, by: Ints) -> Ints:
+def _match_greedily(problem: pairing.Problem, by: Ints) -> Ints:
     """Pair households in order of risk, each with the available helper for whom `by` is lowest."""
     load, taken = problem.capacity.tolist(), []
     order = np.lexsort((by, problem.rows))
@@ -130,8 +130,10 @@ def _greedy(problem: pairing.Problem, by: Ints) -> Ints:
     return np.array(sorted(taken), np.int64)
 
 
-def _match(problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix: str = "match.") -> Iterator[Figure]:
-    bare = _Bare(problem)
+def _bench_matching(
+    problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix: str = "match."
+) -> Iterator[Figure]:
+    bare = _ScipyBaseline(problem)
     kept: list[tuple[pairing.Plan, pairing.Certificate]] = []
     objectives: dict[str, int] = {}
 
@@ -143,10 +145,10 @@ def _match(problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix:
         objectives["scipy"] = bare()
 
     def ortools() -> None:
-        objectives["ortools"] = _flow(problem)
+        objectives["ortools"] = _solve_with_ortools(problem)
 
-    contestants = {"ours": ours, "scipy": scipy} | ({"ortools": ortools} if peer_installed("ortools") else {})
-    timing = interleave(rounds, **contestants)
+    contestants = {"ours": ours, "scipy": scipy} | ({"ortools": ortools} if is_peer_installed("ortools") else {})
+    timing = time_interleaved(rounds, **contestants)
     plan, proof = kept[0]
     mine, base = timing["ours"].cpu_s, timing["scipy"].cpu_s
     flow = timing["ortools"].cpu_s if "ortools" in timing else None
@@ -169,7 +171,7 @@ def _match(problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix:
     )
     where = "greedy." if main else "scarce.greedy_"
     for name, by in (("", walk), ("by_cost_", problem.cost)):
-        hand = pairing.verify(problem, replace(plan, edges=_greedy(problem, by)))
+        hand = pairing.verify(problem, replace(plan, edges=_match_greedily(problem, by)))
         ours_cover, their_cover = ([one.cover[risk][0] for risk in (4, 3, 2, 1)] for one in (proof, hand))
         target = 1.3 if main and not name else None
         note = "nearest first, as done by hand" if not name else "least cost first, which nobody does by hand"
@@ -182,7 +184,7 @@ def _match(problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix:
         )
 
 
-def _repairs(problem: pairing.Problem, departures: int) -> Iterator[Figure]:
+def _bench_repairs(problem: pairing.Problem, departures: int) -> Iterator[Figure]:
     """Time repairing a plan after one helper leaves against a full re-solve, and count other changed pairs."""
     draw = np.random.default_rng(9)
     plan = pairing.solve(problem)

@@ -15,11 +15,19 @@ from urllib.parse import quote
 from PIL import Image, ImageDraw
 
 from mulin.engines.typeset import FontBook, Heading, Paragraph
-from mulin.engines.typeset.glyphs import Ink
-from mulin.engines.typeset.newspaper import Filler, Layout, Paper, Photo, Story, fit, printed
-from mulin.engines.typeset.newspaper.setting import Mark, marked
-from mulin.project.bench import Figure, Options, identity, interleave, peer_installed
-from mulin.project.bench.pages import public_page
+from mulin.engines.typeset.glyphs import TextSanitizer
+from mulin.engines.typeset.newspaper import (
+    Filler,
+    Layout,
+    Newspaper,
+    Photo,
+    Story,
+    fit_stories_to_pages,
+    render_issue_pdf,
+)
+from mulin.engines.typeset.newspaper.setting import PageElement, build_page_elements
+from mulin.project.bench import Figure, Options, identity, is_peer_installed, time_interleaved
+from mulin.project.bench.pages import bench_community_page
 
 TITLE = "Press: 24 pieces on 4 pages A3, 48 on 8, fitted and set"
 
@@ -76,7 +84,7 @@ FILLERS = (
     Filler("下次恳谈会", "12月3日（星期四）晚上七点，社区会议室，谁都可以来。"),
     Filler("天冷了", "出门慢一点，扶着扶手走。家里的煤气和电热毯，睡前看一眼。"),
 )
-PAPER = Paper(
+PAPER = Newspaper(
     name="睦邻报",
     publisher="桂花新村社区居民委员会",
     issue=36,
@@ -88,7 +96,7 @@ PAPER = Paper(
 )
 
 
-def picture(seed: int, width: int = 1200, height: int = 800) -> bytes:
+def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
     """Draw a colourful JPEG of a street with houses and faceless people."""
     chance = random.Random(seed)  # noqa: S311 - a drawing
     image = Image.new("RGB", (width, height), (196 + chance.randrange(30), 214, 226))
@@ -114,7 +122,7 @@ def picture(seed: int, width: int = 1200, height: int = 800) -> bytes:
     return file.getvalue()
 
 
-def pieces(count: int, seed: int = 1) -> list[Story]:
+def generate_articles(count: int, seed: int = 1) -> list[Story]:
     """Generate articles of varying length, a third or more with photos and a quarter marked as required."""
     chance = random.Random(seed)  # noqa: S311 - made-up texts
     made = []
@@ -131,7 +139,10 @@ def pieces(count: int, seed: int = 1) -> list[Story]:
                 text.append(Heading(("大家怎么说", "接下来怎么办")[len(text) > 4]))
         shape = ((1200, 800), (1000, 1000), (1400, 800))[number % 3]
         photo = Photo(
-            data=picture(number, *shape), alt="几位居民在楼前说话", caption="居民在楼前商量怎么办。", credit="小张"
+            data=draw_street_photo(number, *shape),
+            alt="几位居民在楼前说话",
+            caption="居民在楼前商量怎么办。",
+            credit="小张",
         )
         made.append(
             Story(
@@ -149,7 +160,7 @@ def pieces(count: int, seed: int = 1) -> list[Story]:
     return made
 
 
-def _tag(mark: Mark, pitch: float) -> str:
+def _render_mark_html(mark: PageElement, pitch: float) -> str:
     """Render one layout mark as HTML, at the same position and with the same line breaks."""
     place = f"left:{mark['x']}pt;top:{mark['y']}pt;width:{mark['w']}pt;"
     if mark["kind"] in {"rule", "panel"}:
@@ -169,10 +180,12 @@ def _tag(mark: Mark, pitch: float) -> str:
     return f'<p style="{place}{look}">{lines}</p>'
 
 
-def as_html(layout: Layout) -> str:
+def render_layout_html(layout: Layout) -> str:
     """Render a newspaper layout as HTML, for typesetting with WeasyPrint."""
-    pages = marked(PAPER, layout, Ink(FontBook.of_machine(), 10**6))
-    body = "".join(f"<section>{''.join(_tag(mark, layout.grid.pitch) for mark in marks)}</section>" for marks in pages)
+    pages = build_page_elements(PAPER, layout, TextSanitizer(FontBook.of_machine(), 10**6))
+    body = "".join(
+        f"<section>{''.join(_render_mark_html(mark, layout.grid.pitch) for mark in marks)}</section>" for marks in pages
+    )
     size = f"{layout.grid.width}pt {layout.grid.height}pt"
     sheet = (
         f"@page{{size:{size};margin:0}}section{{position:relative;height:{layout.grid.height - 1}pt;break-after:page}}"
@@ -181,19 +194,19 @@ def as_html(layout: Layout) -> str:
     return f'<!doctype html><html lang="zh-CN"><title>{PAPER.name}</title><style>{sheet}</style>{body}</html>'
 
 
-def _beside_weasyprint(layouts: list[Layout]) -> Figure:
+def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
     """Time Typst against WeasyPrint on finished layouts, each producing a tagged PDF/UA-1.
 
     WeasyPrint gets the lines as they were broken here, so it has less to do than with running text.
     """
-    if not peer_installed("weasyprint"):
+    if not is_peer_installed("weasyprint"):
         return Figure("typst.ratio_weasyprint", None, "x", peer="weasyprint", target=3, at_most=False)
     peer: Any = importlib.import_module("weasyprint")
     ours, theirs = iter(layouts), iter(layouts)
-    times = interleave(
+    times = time_interleaved(
         len(layouts),
-        ours=lambda: printed(PAPER, next(ours)),
-        peer=lambda: peer.HTML(string=as_html(next(theirs))).write_pdf(pdf_variant="pdf/ua-1"),
+        ours=lambda: render_issue_pdf(PAPER, next(ours)),
+        peer=lambda: peer.HTML(string=render_layout_html(next(theirs))).write_pdf(pdf_variant="pdf/ua-1"),
     )
     ratio = times["peer"].cpu_s / times["ours"].cpu_s
     note = f"CPU: WeasyPrint {times['peer'].cpu_s:.2f} s, typst {times['ours'].cpu_s:.2f} s"
@@ -207,14 +220,14 @@ def run(options: Options) -> Iterator[Figure]:
     """
     rounds = 1 if options.quick else 3
     for pages, count, target in ((4, 24, 5.0), (8, 48, 15.0)):
-        issues = [pieces(count, seed) for seed in range(1, rounds + 1)]
+        issues = [generate_articles(count, seed) for seed in range(1, rounds + 1)]
         layouts: list[Layout] = []
 
         def made(pages: int = pages, issues: list[list[Story]] = issues, layouts: list[Layout] = layouts) -> None:
-            layouts.append(fit(issues[len(layouts)], pages, fillers=FILLERS))
-            printed(PAPER, layouts[-1])
+            layouts.append(fit_stories_to_pages(issues[len(layouts)], pages, fillers=FILLERS))
+            render_issue_pdf(PAPER, layouts[-1])
 
-        timing = interleave(rounds, ours=made)["ours"]
+        timing = time_interleaved(rounds, ours=made)["ours"]
         out = [{dropped.key for dropped in layout.dropped} for layout in layouts]
         musts = {story.key for story in issues[0] if story.must}
         name = f"paper{pages}"
@@ -225,6 +238,11 @@ def run(options: Options) -> Iterator[Figure]:
         held = min(len(musts - gone) for gone in out)
         yield Figure(f"{name}.must_in", held, "", rounds, target=len(musts), at_most=False, note="the worst round")
         yield Figure(f"{name}.pieces_in", count - max(map(len, out)), "", rounds, note=f"of {count}, the worst round")
-    yield _beside_weasyprint([fit(pieces(24, 10 + seed), 4, fillers=FILLERS, node_budget=1) for seed in range(rounds)])
+    yield _compare_with_weasyprint(
+        [
+            fit_stories_to_pages(generate_articles(24, 10 + seed), 4, fillers=FILLERS, node_budget=1)
+            for seed in range(rounds)
+        ]
+    )
     yield from identity.run(options)
-    yield from public_page(options)
+    yield from bench_community_page(options)

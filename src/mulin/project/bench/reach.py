@@ -21,13 +21,13 @@ from scipy.sparse import csr_array
 from scipy.sparse.csgraph import dijkstra
 
 from mulin.engines import reach
-from mulin.project.bench import Figure, Options, interleave, peer_installed
+from mulin.project.bench import Figure, Options, is_peer_installed, time_interleaved
 
 TITLE = "Reach: nearest facility of ten needs from every junction, what-if, reading an extract"
 
 Ints = NDArray[np.int64]
 LIMIT_S = 800  # at a metre per second: 800 m, as the peers measure
-METRE = replace(
+ONE_METRE_PER_SECOND = replace(
     reach.walkers()["adult"], speed_mm_s=1000, stairs_ms_per_m=1000, kerb_ms=0, crossing_ms={}, slope="none"
 )
 NEEDS = 10
@@ -35,24 +35,24 @@ NEEDS = 10
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure nearest-facility queries, what-if updates, accuracy, map reading and growth with network size."""
-    path = _extract(options)
-    net = reach.build(reach.read_osm(path)) if path else _grid(120)
+    path = _find_osm_extract(options)
+    net = reach.build(reach.read_osm(path)) if path else _generate_grid_network(120)
     label = path.name if path else "synthetic grid"
     rounds = 3 if options.quick else 7
     yield Figure("network.junctions", net.size, note=f"{label}, {len(net.u)} edges, {len(net.seg_a)} steps")
     # The peers know no barriers: nobody is stopped here.
-    cost = replace(reach.costs(net, METRE), shut=np.zeros(net.size, bool))
-    shops = _shops(net, 1700 * net.size // 62770 if path else 1700)
-    yield from _nearest(cost, shops, rounds)
-    yield from _pandana(cost, shops, rounds)
-    yield from _what_if(cost, shops, 100 if options.quick else 400)
-    yield from _agreement(cost, shops)
+    cost = replace(reach.costs(net, ONE_METRE_PER_SECOND), shut=np.zeros(net.size, bool))
+    shops = _place_random_facilities(net, 1700 * net.size // 62770 if path else 1700)
+    yield from _bench_nearest_facility(cost, shops, rounds)
+    yield from _compare_with_pandana(cost, shops, rounds)
+    yield from _bench_what_if_updates(cost, shops, 100 if options.quick else 400)
+    yield from _compare_with_networkx(cost, shops)
     if path:
-        yield from _reading(path, 1 if options.quick else 5)
-    yield from _growth(cost, quick=options.quick)
+        yield from _bench_osm_reading(path, 1 if options.quick else 5)
+    yield from _bench_network_growth(cost, quick=options.quick)
 
 
-def _extract(options: Options) -> Path | None:
+def _find_osm_extract(options: Options) -> Path | None:
     if "pbf" in options.files:
         return options.files["pbf"]
     if options.data is None:
@@ -62,7 +62,7 @@ def _extract(options: Options) -> Path | None:
     return preferred[0] if preferred else found[-1] if found else None
 
 
-def _grid(size: int) -> reach.Network:
+def _generate_grid_network(size: int) -> reach.Network:
     rng = np.random.default_rng(0)
     points = [
         {
@@ -81,7 +81,7 @@ def _grid(size: int) -> reach.Network:
     return reach.build(reach.from_tables(points, ways))
 
 
-def _shops(net: reach.Network, total: int) -> dict[str, reach.Snap]:
+def _place_random_facilities(net: reach.Network, total: int) -> dict[str, reach.Snap]:
     """Place about `total` facilities of ten kinds at random junctions: 40 to 300 of each kind per 1,700."""
     rng = np.random.default_rng(1)
     share = np.linspace(40, 300, NEEDS)
@@ -92,7 +92,7 @@ def _shops(net: reach.Network, total: int) -> dict[str, reach.Snap]:
     return found
 
 
-def _nodes(cost: reach.Costs, shops: dict[str, reach.Snap]) -> list[Ints]:
+def _list_facility_junctions(cost: reach.Costs, shops: dict[str, reach.Snap]) -> list[Ints]:
     """Return the junction of every facility, grouped by need."""
     net = cost.net
     point_to_node = {int(point): node for node, point in enumerate(net.node_point)}
@@ -103,29 +103,29 @@ def _nodes(cost: reach.Costs, shops: dict[str, reach.Snap]) -> list[Ints]:
     return found
 
 
-def _nearest(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
-    nodes = _nodes(cost, shops)
+def _bench_nearest_facility(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
+    nodes = _list_facility_junctions(cost, shops)
     graph = csr_array(cost.goal_graph)
 
     def bare() -> None:
         for sources in nodes:
             dijkstra(graph, indices=sources, min_only=True, limit=LIMIT_S * 1000.0)
 
-    times = interleave(rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=bare)
+    times = time_interleaved(rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=bare)
     ours, floor = times["ours"], times["bare"]
     yield Figure("nearest.ms", ours.wall_s * 1000, "ms", rounds, note="ten needs, every junction, 800 m")
     note = f"bare scipy calls {floor.wall_s * 1000:.1f} ms"
     yield Figure("nearest.ratio_scipy", ours.wall_s / floor.wall_s, "x", rounds, target=1.2, note=note)
     doors = reach.snap(cost.net, cost.net.raw.lon7, cost.net.raw.lat7)
     answer = reach.nearest(cost, shops, LIMIT_S)
-    door = interleave(rounds, doors=lambda: answer.seconds(doors))["doors"]
+    door = time_interleaved(rounds, doors=lambda: answer.seconds(doors))["doors"]
     yield Figure(
         "doors.us_per_door", door.wall_s / len(doors) * 1e6, "us", rounds, note=f"{len(doors)} doors x {NEEDS}"
     )
 
 
-def _pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
-    if not peer_installed("pandana"):
+def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
+    if not is_peer_installed("pandana"):
         yield Figure("nearest.ratio_pandana", None, "", peer="pandana", target=20, at_most=False)
         return
     with contextlib.redirect_stdout(io.StringIO()), warnings.catch_warnings():
@@ -143,13 +143,13 @@ def _pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> It
             pandas.DataFrame({"m": net.edge_mm[plain] / 1000}),
         )
         built = time.perf_counter() - begin
-        for need, nodes in zip(shops, _nodes(cost, shops), strict=True):
+        for need, nodes in zip(shops, _list_facility_junctions(cost, shops), strict=True):
             peer.set_pois(need, 800, 5, pandas.Series(xy[nodes, 0]), pandas.Series(xy[nodes, 1]))
 
         def query(count: int) -> list[Any]:
             return [peer.nearest_pois(800, need, num_pois=count) for need in shops]
 
-        times = interleave(
+        times = time_interleaved(
             rounds,
             ours=lambda: reach.nearest(cost, shops, LIMIT_S),
             peer=lambda: query(1),
@@ -176,7 +176,7 @@ def _pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> It
     yield Figure("agreement.pandana_max_m", off, "m", target=0.02)
 
 
-def _what_if(cost: reach.Costs, shops: dict[str, reach.Snap], trials: int) -> Iterator[Figure]:
+def _bench_what_if_updates(cost: reach.Costs, shops: dict[str, reach.Snap], trials: int) -> Iterator[Figure]:
     answer = reach.nearest(cost, shops, LIMIT_S)
     rng = np.random.default_rng(2)
     net, need = cost.net, next(iter(shops))
@@ -184,7 +184,7 @@ def _what_if(cost: reach.Costs, shops: dict[str, reach.Snap], trials: int) -> It
     answer.tree(0)
     model = shops[need].take([0])
     for _ in range(trials):
-        site = _at(model, net, int(net.node_point[rng.integers(net.size)]))
+        site = _place_site_at_junction(model, net, int(net.node_point[rng.integers(net.size)]))
         begin = time.perf_counter()
         delta = reach.what_if(answer, add={need: site})
         adding.append(time.perf_counter() - begin)
@@ -199,7 +199,7 @@ def _what_if(cost: reach.Costs, shops: dict[str, reach.Snap], trials: int) -> It
     yield Figure("what_if.remove_median_ms", statistics.median(removing) * 1000, "ms", trials)
 
 
-def _at(site: reach.Snap, net: reach.Network, point: int) -> reach.Snap:
+def _place_site_at_junction(site: reach.Snap, net: reach.Network, point: int) -> reach.Snap:
     """Return a site snapped to a junction, without searching all ways for the nearest one."""
     segment = np.flatnonzero(net.seg_a == point)
     end = 0
@@ -210,8 +210,8 @@ def _at(site: reach.Snap, net: reach.Network, point: int) -> reach.Snap:
     return replace(site, edge=net.seg_edge[one], segment=one, along_mm=np.array([end]), offset_mm=np.array([0]))
 
 
-def _agreement(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figure]:
-    if not peer_installed("networkx"):
+def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figure]:
+    if not is_peer_installed("networkx"):
         yield Figure("agreement.max_m", None, "m", peer="networkx", target=0.02)
         return
     nx = importlib.import_module("networkx")
@@ -233,7 +233,7 @@ def _agreement(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figu
             graph.add_edge(one, two, m=min(length, known["m"]) if known else length)
     answer = reach.nearest(cost, shops, LIMIT_S)
     worst, compared = 0.0, 0
-    for nodes, ms in zip(_nodes(cost, shops), answer.time_ms, strict=True):
+    for nodes, ms in zip(_list_facility_junctions(cost, shops), answer.time_ms, strict=True):
         sources = {int(net.node_point[node]) for node in nodes if not cost.shut[node]}
         found = nx.multi_source_dijkstra_path_length(graph, sources, cutoff=LIMIT_S, weight="m")
         want = np.array([found.get(int(point), math.inf) for point in net.node_point])
@@ -243,9 +243,9 @@ def _agreement(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figu
     yield Figure("agreement.max_m", worst, "m", target=0.02, note=f"networkx, {compared} times")
 
 
-def _reading(path: Path, rounds: int) -> Iterator[Figure]:
+def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
     contestants: dict[str, Callable[[], object]] = {"ours": lambda: reach.build(reach.read_osm(path))}
-    if peer_installed("pyrosm"):
+    if is_peer_installed("pyrosm"):
 
         def peer() -> object:
             with warnings.catch_warnings():
@@ -254,7 +254,7 @@ def _reading(path: Path, rounds: int) -> Iterator[Figure]:
 
         peer()  # its imports are not its work
         contestants["peer"] = peer
-    times = interleave(rounds, **contestants)
+    times = time_interleaved(rounds, **contestants)
     ours = times["ours"]
     yield Figure("pbf.s", ours.wall_s, "s", rounds, note=f"{path.name}: read, marked, contracted")
     if "peer" not in times:
@@ -265,7 +265,7 @@ def _reading(path: Path, rounds: int) -> Iterator[Figure]:
     yield Figure("pbf.cpu_ratio_pyrosm", times["peer"].cpu_s / ours.cpu_s, "x", rounds)
 
 
-def _tiled(cost: reach.Costs, target: int) -> reach.Costs:
+def _tile_network(cost: reach.Costs, target: int) -> reach.Costs:
     """Build a larger network from copies of the given one, each joined to the next by one street."""
     net, raw = cost.net, cost.net.raw
     copies = max(1, target // net.size)
@@ -300,13 +300,13 @@ def _tiled(cost: reach.Costs, target: int) -> reach.Costs:
         length_mm=length,
         component=np.zeros(size, np.int64),
     )
-    return reach.costs(big, METRE)
+    return reach.costs(big, ONE_METRE_PER_SECOND)
 
 
-def _growth(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
+def _bench_network_growth(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
     sizes, seconds = [], []
     for target in (cost.net.size, 250_000) if quick else (cost.net.size, 250_000, 1_000_000):
-        big = _tiled(cost, target)
+        big = _tile_network(cost, target)
         rng = np.random.default_rng(3)
         total = round(27_000 * big.net.size / 1_000_000)
         shops = {}
@@ -318,7 +318,7 @@ def _growth(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
             shops[f"need {need}"] = reach.Snap(chosen, chosen, zero, zero, lon7, lat7, zero > 0, zero > 0)
         # Build the cached graphs now, so that they are not part of the timing.
         _ = big.to_goal, big.goal_graph
-        times = interleave(
+        times = time_interleaved(
             3,
             ours=partial(reach.nearest, big, shops, LIMIT_S),
         )

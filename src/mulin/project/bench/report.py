@@ -17,7 +17,7 @@ from typing import Any
 Result = Mapping[str, Any]
 
 
-def _cpu_name() -> str:
+def _get_cpu_name() -> str:
     try:
         lines = Path("/proc/cpuinfo").read_text(encoding="utf-8").splitlines()
     except OSError:
@@ -25,20 +25,20 @@ def _cpu_name() -> str:
     return next((line.partition(":")[2].strip() for line in lines if line.startswith("model name")), "")
 
 
-def _memory_gb() -> float:
+def _get_memory_gb() -> float:
     return float(os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")) / 2**30
 
 
-def measured(now: datetime, load: tuple[float, float, float]) -> str:
+def describe_run_environment(now: datetime, load: tuple[float, float, float]) -> str:
     """Describe when a benchmark ran, on which machine and under what load."""
     return (
         f"{now:%Y-%m-%d %H:%M} UTC, Python {platform.python_version()}, {platform.system()} on {platform.machine()}: "
-        f"{_cpu_name() or 'unknown processor'}, {os.cpu_count()} cores, {_memory_gb():.0f} GB. Load at the start: "
+        f"{_get_cpu_name() or 'unknown processor'}, {os.cpu_count()} cores, {_get_memory_gb():.0f} GB. Load at the start: "
         f"{load[0]:.1f} (1 min), {load[2]:.1f} (15 min)"
     )
 
 
-def keep(results: Iterable[Result], page: Path) -> None:
+def save_results_and_page(results: Iterable[Result], page: Path) -> None:
     """Store each result as JSON in place of its benchmark's previous one, and rewrite the results page."""
     folder = page.with_suffix("")
     folder.mkdir(parents=True, exist_ok=True)
@@ -46,29 +46,29 @@ def keep(results: Iterable[Result], page: Path) -> None:
         name = f"{result['bench']}-{result['database']}.json"
         (folder / name).write_text(json.dumps(result, ensure_ascii=False, indent=1) + "\n", encoding="utf-8")
     kept = [json.loads(file.read_text(encoding="utf-8")) for file in sorted(folder.glob("*.json"))]
-    page.write_text(markdown(kept), encoding="utf-8")
+    page.write_text(format_results_page(kept), encoding="utf-8")
 
 
-def _number(value: float | None) -> str:
+def _format_number(value: float | None) -> str:
     return "—" if value is None else f"{value:,.4g}"
 
 
-def _row(figure: Result) -> str:
-    value = "missing" if figure["value"] is None else f"{_number(figure['value'])} {figure['unit']}".strip()
+def _format_figure_row(figure: Result) -> str:
+    value = "missing" if figure["value"] is None else f"{_format_number(figure['value'])} {figure['unit']}".strip()
     peer = ""
     if figure["peer"]:
         theirs = figure["peer_value"]
-        peer = f"{figure['peer']}: " + ("not installed" if theirs is None else _number(theirs))
+        peer = f"{figure['peer']}: " + ("not installed" if theirs is None else _format_number(theirs))
     target = ""
     if figure["target"] is not None:
-        target = f"{'≤' if figure['at_most'] else '≥'} {_number(figure['target'])}"
+        target = f"{'≤' if figure['at_most'] else '≥'} {_format_number(figure['target'])}"
         target += {True: " ✓", False: " ✗", None: ""}[figure["reached"]]
     ratio = "" if figure["ratio"] is None else f"{figure['ratio']:.3g}"
     cells = (f"`{figure['name']}`", value, peer, ratio, target, str(figure["note"]).replace("|", "/"))
     return "| " + " | ".join(cells) + " |"
 
 
-def _section(result: Result) -> list[str]:
+def _format_result_section(result: Result) -> list[str]:
     lines = [f"## {result['bench']}, {result['database']}", "", f"{result['title']}.", ""]
     kind = "a quick look, not the full run" if result["quick"] else "the full run"
     rounds = max((figure["rounds"] for figure in result["figures"]), default=1)
@@ -81,14 +81,14 @@ def _section(result: Result) -> list[str]:
         lines += [f"**Could not be measured to the end:** {result['problem']}", ""]
     if result["figures"]:
         lines += ["| figure | value | peer | ratio | target | |", "|---|---|---|---|---|---|"]
-        lines += [_row(figure) for figure in result["figures"]]
+        lines += [_format_figure_row(figure) for figure in result["figures"]]
         lines.append("")
     if result["missing"]:
         lines += ["Missing here: " + ", ".join(f"`{name}`" for name in result["missing"]) + ".", ""]
     return lines
 
 
-def markdown(results: Iterable[Result]) -> str:
+def format_results_page(results: Iterable[Result]) -> str:
     """Format all benchmark results as one Markdown page."""
     lines = [
         "# Benchmark results",
@@ -107,5 +107,5 @@ def markdown(results: Iterable[Result]) -> str:
         "",
     ]
     for result in results:
-        lines += _section(result)
+        lines += _format_result_section(result)
     return "\n".join(lines).rstrip() + "\n"

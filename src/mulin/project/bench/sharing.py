@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from mulin.project.bench import Figure, Options
-from mulin.project.bench.cluster import database_url
+from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
 
 TITLE = "Sharing: importing 20,000 books; finding, lending and taking back with 50,000 residents"
@@ -21,11 +21,11 @@ def run(options: Options) -> Iterator[Figure]:
     The database is temporary, unless PostgreSQL is chosen and DATABASE_URL is set.
     """
     with ExitStack() as stack:
-        url = stack.enter_context(database_url(options, os.environ.get("DATABASE_URL", "")))
-        town.at(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
-        stack.callback(town.leave)
+        url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
+        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
+        stack.callback(town.close_database_connections)
         from mulin.project.bench.pages import library  # noqa: PLC0415
         from mulin.project.demo import build  # noqa: PLC0415
 
-        build.make_tables()
-        yield from library.figures(*((1000, 2000) if options.quick else (20_000, 50_000)))
+        build.migrate_database()
+        yield from library.bench_library(*((1000, 2000) if options.quick else (20_000, 50_000)))

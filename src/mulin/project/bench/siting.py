@@ -16,28 +16,28 @@ from scipy.sparse import csr_array, eye_array, hstack, kron, vstack
 from scipy.sparse.csgraph import shortest_path
 
 from mulin.engines import siting
-from mulin.engines.siting.kernel import library
-from mulin.project.bench import Figure, Options, interleave, peer_installed
+from mulin.engines.siting.kernel import load_c_kernel
+from mulin.project.bench import Figure, Options, is_peer_installed, time_interleaved
 
 TITLE = "Siting: p-median proven and certified, beside HiGHS; equity for 300 doors"
 
 Ints = NDArray[np.int64]
-BESIDE_HIGHS = ("pmed1", "pmed3", "pmed7")
+HIGHS_INSTANCES = ("pmed1", "pmed3", "pmed7")
 
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure p-median solving and certification, compare with HiGHS, and time equitable siting."""
-    yield Figure("kernel", float(library() is not None), note="1 = compiled loops in use")
+    yield Figure("kernel", float(load_c_kernel() is not None), note="1 = compiled loops in use")
     folder = options.files.get("pmed") or (options.data / "siting" if options.data else None)
-    instances = _instances(folder) if folder else _synthetic()
+    instances = _load_pmedian_instances(folder) if folder else _generate_pmedian_instances()
     if options.quick:
         instances = instances[:: max(1, len(instances) // 8)]
-    yield from _medians(instances)
-    yield from _beside_highs({name: (cost, p) for name, cost, p, _ in instances}, 1 if options.quick else 3)
-    yield from _equity(3)
+    yield from _bench_pmedian(instances)
+    yield from _compare_with_highs({name: (cost, p) for name, cost, p, _ in instances}, 1 if options.quick else 3)
+    yield from _bench_equitable_siting(3)
 
 
-def read_pmed(path: Path) -> tuple[Ints, int]:
+def read_pmedian_file(path: Path) -> tuple[Ints, int]:
     """Return the shortest-path distances and p of an OR-Library p-median file.
 
     Where an edge is listed twice, the later length wins.
@@ -53,23 +53,24 @@ def read_pmed(path: Path) -> tuple[Ints, int]:
     return shortest_path(graph, directed=False).astype(np.int64), p
 
 
-def _instances(folder: Path) -> list[tuple[str, Ints, int, int | None]]:
+def _load_pmedian_instances(folder: Path) -> list[tuple[str, Ints, int, int | None]]:
     found: list[tuple[str, Ints, int, int | None]] = []
     tables = sorted(folder.glob("*.csv"))
     rows = [row for table in tables for row in csv.DictReader(table.open(encoding="utf-8")) if "optimum" in row]
     for row in sorted(rows, key=lambda row: (len(row["instance"]), row["instance"])):
-        cost, p = read_pmed(folder / f"{row['instance']}.txt")
+        cost, p = read_pmedian_file(folder / f"{row['instance']}.txt")
         found.append((row["instance"], cost, p, int(row["optimum"])))
     return found
 
 
-def _synthetic() -> list[tuple[str, Ints, int, int | None]]:
+def _generate_pmedian_instances() -> list[tuple[str, Ints, int, int | None]]:
     return [
-        (f"made-up {n}/{p}", _network(n, p), p, None) for n, p in ((100, 5), (100, 10), (200, 10), (300, 30), (400, 10))
+        (f"made-up {n}/{p}", _generate_distance_matrix(n, p), p, None)
+        for n, p in ((100, 5), (100, 10), (200, 10), (300, 30), (400, 10))
     ]
 
 
-def _network(n: int, seed: int) -> Ints:
+def _generate_distance_matrix(n: int, seed: int) -> Ints:
     rng = np.random.default_rng(seed)
     graph = np.zeros((n, n))
     pairs = [(a, a + 1) for a in range(n - 1)] + [tuple(rng.choice(n, 2, replace=False)) for _ in range(n * n // 50)]
@@ -79,22 +80,22 @@ def _network(n: int, seed: int) -> Ints:
     return lengths
 
 
-def _cpu() -> float:
+def _get_own_cpu_seconds() -> float:
     used = resource.getrusage(resource.RUSAGE_SELF)
     return used.ru_utime + used.ru_stime
 
 
-def _medians(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Figure]:
+def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Figure]:
     optimal = proven = certified = cases = 0
     total = checking = 0.0
     slowest = ("", 0.0)
     for name, cost, p, best in instances:
-        begin = _cpu()
+        begin = _get_own_cpu_seconds()
         plan = siting.p_median(cost, p)
-        spent = _cpu() - begin
-        begin = _cpu()
+        spent = _get_own_cpu_seconds() - begin
+        begin = _get_own_cpu_seconds()
         certified += siting.verify(cost, p, plan)
-        checking += _cpu() - begin
+        checking += _get_own_cpu_seconds() - begin
         total += spent
         optimal += plan.value == best if best is not None else plan.proven
         proven += plan.proven
@@ -111,15 +112,17 @@ def _medians(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Fig
     yield Figure("certificates.cpu_s", checking, "s")
 
 
-def _beside_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> Iterator[Figure]:
-    names = [name for name in BESIDE_HIGHS if name in instances] or list(instances)[:1]
-    if not peer_installed("highspy"):
+def _compare_with_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> Iterator[Figure]:
+    names = [name for name in HIGHS_INSTANCES if name in instances] or list(instances)[:1]
+    if not is_peer_installed("highspy"):
         yield Figure("highs.ratio_min", None, "x", peer="highspy", target=10, at_most=False)
         return
     ratios = []
     for name in names:
         cost, p = instances[name]
-        times = interleave(rounds, ours=partial(siting.p_median, cost, p), peer=partial(_classic, cost, p))
+        times = time_interleaved(
+            rounds, ours=partial(siting.p_median, cost, p), peer=partial(_solve_with_highs, cost, p)
+        )
         ratio = times["peer"].cpu_s / max(times["ours"].cpu_s, 1e-4)
         ratios.append(ratio)
         note = f"CPU: HiGHS on the classic model {times['peer'].cpu_s:.3f} s, ours {times['ours'].cpu_s:.4f} s"
@@ -127,7 +130,7 @@ def _beside_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> Iterat
     yield Figure("highs.ratio_min", min(ratios), "x", rounds, target=10, at_most=False)
 
 
-def _classic(cost: Ints, p: int) -> int:
+def _solve_with_highs(cost: Ints, p: int) -> int:
     """Build and solve the textbook p-median model (x_ij <= y_j for every pair, gap 0) with HiGHS."""
     highspy: Any = importlib.import_module("highspy")
     n, m = cost.shape
@@ -153,10 +156,10 @@ def _classic(cost: Ints, p: int) -> int:
     return value
 
 
-def _equity(rounds: int) -> Iterator[Figure]:
-    cost = _network(300, 5)
+def _bench_equitable_siting(rounds: int) -> Iterator[Figure]:
+    cost = _generate_distance_matrix(300, 5)
     people = np.random.default_rng(6).integers(1, 60, 300)
-    times = interleave(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
+    times = time_interleaved(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
     plan = siting.equity(cost, 5, weight=people)
     note = (
         f"300 x 300, p = 5, proven: {plan.siting.proven}, checked: {siting.verify_equity(cost, 5, plan, weight=people)}"

@@ -23,9 +23,9 @@ import numpy as np
 import openpyxl
 
 from mulin.engines.text import Example, Index, Message, Model, Topic, categorise, topics, train
-from mulin.engines.text.grams import compact
-from mulin.engines.text.quality import macro_f1
-from mulin.project.bench import Figure, Missing, Options, interleave, peer_installed
+from mulin.engines.text.grams import normalize_without_spaces
+from mulin.engines.text.quality import compute_macro_f1
+from mulin.project.bench import Figure, Missing, Options, is_peer_installed, time_interleaved
 
 TITLE = "Categories, the same issue and hot topics in Chinese messages, beside TF-IDF + linear SVM"
 PEER = "tfidf+LinearSVC"
@@ -52,7 +52,7 @@ class Scores:
     def compute_macro_f1(self, kind: str) -> float | None:
         """Return the macro-F1 for one kind of text, or None if there are no cases."""
         values = self.values[kind]
-        return macro_f1(self.truth[kind], values.argmax(axis=1), values.shape[1]) if len(values) else None
+        return compute_macro_f1(self.truth[kind], values.argmax(axis=1), values.shape[1]) if len(values) else None
 
     def compute_top3_accuracy(self, kind: str) -> float | None:
         """Return the share of cases whose true category is among the three highest scored."""
@@ -60,7 +60,7 @@ class Scores:
         return float((order == self.truth[kind][:, None]).any(axis=1).mean()) if len(order) else None
 
 
-class Plain:
+class TfidfBaseline:
     """The baseline classifier: separate TF-IDF and LinearSVC models for titles and details, summed for messages."""
 
     def __init__(self, examples: Sequence[Example], labels: Sequence[str]) -> None:
@@ -69,7 +69,11 @@ class Plain:
 
         self.views: list[tuple[Any, Any] | None] = []
         for part in ("title", "detail"):
-            rows = [(compact(getattr(e, part)), labels.index(e.label)) for e in examples if getattr(e, part)]
+            rows = [
+                (normalize_without_spaces(getattr(e, part)), labels.index(e.label))
+                for e in examples
+                if getattr(e, part)
+            ]
             if len({at for _, at in rows}) < len(labels) or len(labels) < 3:
                 self.views.append(None)
                 continue
@@ -93,17 +97,19 @@ class Plain:
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure categorisation accuracy and speed, then topic detection and similar-message search."""
-    known, words = _labelled(options)
-    test = _rows(options.files["test"]) if "test" in options.files else []
-    peer = PEER if peer_installed("sklearn") else ""
+    known, words = _load_training_data(options)
+    test = _read_labelled_csv(options.files["test"]) if "test" in options.files else []
+    peer = PEER if is_peer_installed("sklearn") else ""
     folds = []
     if test:
-        taken = {compact(text) for e in test for text in (e.title, e.detail) if text}
+        taken = {normalize_without_spaces(text) for e in test for text in (e.title, e.detail) if text}
         # No text of the test set may be trained on.
-        known = [e for e in known if not {compact(e.title), compact(e.detail)} & taken]
+        known = [
+            e for e in known if not {normalize_without_spaces(e.title), normalize_without_spaces(e.detail)} & taken
+        ]
         folds = [(known, test)]
     else:
-        fold = _folds(known)
+        fold = _assign_folds(known)
         for held in range(1 if options.quick else FOLDS):
             learn = [e for e, at in zip(known, fold, strict=True) if at != held]
             folds.append((learn, [e for e, at in zip(known, fold, strict=True) if at == held]))
@@ -112,7 +118,7 @@ def run(options: Options) -> Iterator[Figure]:
     if not folds[0][0]:
         raise Missing("没有可学的留言：--train 文件除去与 --test 相同的以后是空的")
     labels = sorted({e.label for e in known} | {e.label for e in test})
-    ours, plain, last = _judge(folds, labels, words, with_peer=bool(peer))
+    ours, plain, last = _score_folds(folds, labels, words, with_peer=bool(peer))
     note = f"{len(folds[0][0])} learnt, " + (f"{len(test)} held back" if test else f"{len(folds)} of {FOLDS} folds")
     for kind in KINDS:
         theirs = plain.compute_macro_f1(kind) if plain else None
@@ -130,11 +136,11 @@ def run(options: Options) -> Iterator[Figure]:
         yield Figure(f"baseline.{kind}.macro_f1", theirs, "", note="" if plain else "scikit-learn is not installed")
     kind = "messages" if len(ours.truth["messages"]) else "details" if len(ours.truth["details"]) else "titles"
     yield Figure("messages.top3", ours.compute_top3_accuracy(kind), target=0.99, at_most=False, note=f"of {kind}")
-    yield from _speed(folds, labels, words, last, options, with_peer=bool(peer))
-    yield from _topics(options)
+    yield from _bench_classifier_speed(folds, labels, words, last, options, with_peer=bool(peer))
+    yield from _bench_topic_detection(options)
 
 
-def _judge(
+def _score_folds(
     folds: list[tuple[list[Example], list[Example]]], labels: list[str], words: dict[str, list[str]], *, with_peer: bool
 ) -> tuple[Scores, Scores | None, Model]:
     ours: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
@@ -144,11 +150,11 @@ def _judge(
     for learn, held in folds:
         model = train(learn, words, measure=False)
         columns = [labels.index(label) for label in model.labels]
-        plain = Plain(learn, labels) if with_peer else None
+        plain = TfidfBaseline(learn, labels) if with_peer else None
         for kind in KINDS:
             cases = [e for e in held if (e.title or kind == "details") and (e.detail or kind == "titles")]
-            titles = ["" if kind == "details" else compact(e.title) for e in cases]
-            details = ["" if kind == "titles" else compact(e.detail) for e in cases]
+            titles = ["" if kind == "details" else normalize_without_spaces(e.title) for e in cases]
+            details = ["" if kind == "titles" else normalize_without_spaces(e.detail) for e in cases]
             values = np.full((len(cases), len(labels)), -np.inf)
             values[:, columns] = model.values(titles, details)
             ours[kind].append(values)
@@ -161,7 +167,7 @@ def _judge(
     return Scores({kind: np.concatenate(ours[kind]) for kind in KINDS}, right), peer, model
 
 
-def _speed(
+def _bench_classifier_speed(
     folds: list[tuple[list[Example], list[Example]]],
     labels: list[str],
     words: dict[str, list[str]],
@@ -174,8 +180,8 @@ def _speed(
     trained: list[Model] = []
     contestants: dict[str, Any] = {"ours": lambda: trained.append(train(learn, words))}
     if with_peer:
-        contestants["peer"] = lambda: Plain(learn, labels)
-    times = interleave(1 if options.quick else 3, **contestants)
+        contestants["peer"] = lambda: TfidfBaseline(learn, labels)
+    times = time_interleaved(1 if options.quick else 3, **contestants)
     peer_s = times["peer"].cpu_s if with_peer else None
     note = "margins measured on three folds included"
     yield Figure("train.cpu_s", times["ours"].cpu_s, "s", times["ours"].rounds, PEER, peer_s, 60, note=note)
@@ -201,29 +207,31 @@ def _speed(
     yield Figure("suggest.p95_ms", float(np.percentile(took, 95)), "ms", len(took))
 
 
-def _topics(options: Options) -> Iterator[Figure]:
+def _bench_topic_detection(options: Options) -> Iterator[Figure]:
     if "topics" in options.files or options.data:
-        said = _messages(options.files.get("topics") or _folder(options) / "messages_hot_topics.xlsx")
+        said = _read_topic_messages(
+            options.files.get("topics") or _get_messages_folder(options) / "messages_hot_topics.xlsx"
+        )
         patterns: tuple[tuple[str, ...], ...] = PATTERNS
     else:
-        said, patterns = _synthetic_topics(), _SYNTHETIC_PATTERNS
+        said, patterns = _generate_topic_messages(), _SYNTHETIC_PATTERNS
     start = time.process_time()
     found = topics(said)
     took = time.process_time() - start
     ranks = []
     for number, (pattern, target) in enumerate(zip(patterns, JACCARD, strict=True), 1):
         human = {at for at, m in enumerate(said) if all(re.search(part, m.title + m.text) for part in pattern)}
-        best = max(found, key=lambda topic: _jaccard(topic, human), default=None)
+        best = max(found, key=lambda topic: _compute_jaccard(topic, human), default=None)
         if not human or best is None:
             yield Figure(f"topics.jaccard.{number}", None, note="the pattern finds no message here")
             continue
         ranks.append(found.index(best) + 1)
         note = f"rank {ranks[-1]}, {len(human)} by pattern, {len(best.members)} found, {best.people} people"
-        yield Figure(f"topics.jaccard.{number}", _jaccard(best, human), target=target, at_most=False, note=note)
+        yield Figure(f"topics.jaccard.{number}", _compute_jaccard(best, human), target=target, at_most=False, note=note)
     yield Figure("topics.in_top5", sum(rank <= 5 for rank in ranks), target=3, at_most=False)
     yield Figure("topics.cpu_s", took, "s", note=f"{len(said)} messages")
     count = 10_000 if options.quick else 100_000
-    many = _many(said, count)
+    many = _generate_shuffled_messages(said, count)
     start = time.process_time()
     topics(many)
     name = "batch_10k.cpu_s" if options.quick else "batch_100k.cpu_s"
@@ -241,14 +249,17 @@ def _topics(options: Options) -> Iterator[Figure]:
     yield Figure("similar.p95_ms", float(np.percentile(asks, 95)), "ms", len(asks), note=f"among {count}")
 
 
-def _jaccard(topic: Topic, human: set[int]) -> float:
+def _compute_jaccard(topic: Topic, human: set[int]) -> float:
     members = set(topic.members)
     return len(members & human) / len(members | human)
 
 
-def _folds(known: Sequence[Example]) -> list[int]:
+def _assign_folds(known: Sequence[Example]) -> list[int]:
     """Assign cross-validation folds, putting details without a title in the fold of the most similar title."""
-    fold = [zlib.crc32((compact(e.title) or compact(e.detail)).encode()) % FOLDS for e in known]
+    fold = [
+        zlib.crc32((normalize_without_spaces(e.title) or normalize_without_spaces(e.detail)).encode()) % FOLDS
+        for e in known
+    ]
     index = Index()
     for at, e in enumerate(known):
         if e.title:
@@ -260,41 +271,41 @@ def _folds(known: Sequence[Example]) -> list[int]:
     return fold
 
 
-def _folder(options: Options) -> Path:
+def _get_messages_folder(options: Options) -> Path:
     folder = (options.data or Path()) / "messages"
     if not folder.is_dir():
         raise Missing(f"{options.data} 里没有 messages 文件夹")
     return folder
 
 
-def _labelled(options: Options) -> tuple[list[Example], dict[str, list[str]]]:
+def _load_training_data(options: Options) -> tuple[list[Example], dict[str, list[str]]]:
     """Return the deduplicated labelled examples and the taxonomy words of each label."""
     rows: list[Example] = []
     words: dict[str, list[str]] = {}
     if options.data:
-        folder = _folder(options)
+        folder = _get_messages_folder(options)
         for name in ("full_messages_labelled.csv", "details_labelled.csv", "titles_labelled.csv"):
-            rows += _rows(folder / name) if (folder / name).exists() else []
+            rows += _read_labelled_csv(folder / name) if (folder / name).exists() else []
         if (folder / "taxonomy_3_levels.xlsx").exists():
-            for label, second, third in list(_sheet(folder / "taxonomy_3_levels.xlsx"))[1:]:
+            for label, second, third in list(_read_xlsx_rows(folder / "taxonomy_3_levels.xlsx"))[1:]:
                 words.setdefault(str(label), []).append(f"{second}{third}")
     if "train" in options.files:
-        rows += _rows(options.files["train"])
+        rows += _read_labelled_csv(options.files["train"])
     if not rows and not {"train", "test"} & options.files.keys():
-        rows = _synthetic(3000)
-    known = _once(rows)
+        rows = _generate_labelled_examples(3000)
+    known = _drop_duplicate_texts(rows)
     if not known:
         raise Missing("没有带类别的留言：要 --train 文件或 --data 文件夹")
     labels = {e.label for e in known}
     return known, {label: of_label for label, of_label in words.items() if label in labels}
 
 
-def _once(rows: Sequence[Example]) -> list[Example]:
+def _drop_duplicate_texts(rows: Sequence[Example]) -> list[Example]:
     """Keep only the first occurrence of each title and each detail text."""
     seen: set[str] = set()
     known = []
     for e in rows:
-        title, detail = compact(e.title), compact(e.detail)
+        title, detail = normalize_without_spaces(e.title), normalize_without_spaces(e.detail)
         fresh = replace(e, title="" if title in seen else e.title, detail="" if detail in seen else e.detail)
         seen |= {title, detail}
         if fresh.title or fresh.detail:
@@ -302,7 +313,7 @@ def _once(rows: Sequence[Example]) -> list[Example]:
     return known
 
 
-def _rows(path: Path) -> list[Example]:
+def _read_labelled_csv(path: Path) -> list[Example]:
     with path.open(encoding="utf-8-sig", newline="") as file:
         rows = list(csv.DictReader(file))
     if not rows or "label" not in rows[0] or not {"title", "detail", "text"} & rows[0].keys():
@@ -315,23 +326,23 @@ def _rows(path: Path) -> list[Example]:
     return found
 
 
-def _sheet(path: Path) -> Iterator[tuple[Any, ...]]:
+def _read_xlsx_rows(path: Path) -> Iterator[tuple[Any, ...]]:
     if not path.exists():
         raise Missing(f"没有 {path}")
     yield from openpyxl.load_workbook(path, read_only=True).active.iter_rows(values_only=True)
 
 
-def _messages(path: Path) -> list[Message]:
+def _read_topic_messages(path: Path) -> list[Message]:
     """Read messages from an XLSX file with the columns number, user, title, time and details."""
     found = []
-    for _, user, title, when, detail, *_ in list(_sheet(path))[1:]:
+    for _, user, title, when, detail, *_ in list(_read_xlsx_rows(path))[1:]:
         written = "%Y/%m/%d %H:%M:%S"
         moment = when if isinstance(when, datetime) else datetime.strptime(str(when), written)  # noqa: DTZ007
         found.append(Message(" ".join(str(detail).split()), str(user), moment, str(title).strip()))
     return found
 
 
-def _many(said: Sequence[Message], count: int) -> list[Message]:
+def _generate_shuffled_messages(said: Sequence[Message], count: int) -> list[Message]:
     """Generate `count` messages, each from an invented place name and five random sentences of the given ones."""
     rng = random.Random(3)  # noqa: S311
     sentences = [part for m in said for part in re.split("[。!！?？;；]", m.text) if 8 < len(part) < 120]
@@ -362,16 +373,16 @@ _SUBJECTS = {
     "卫生计生": "医院挂号 疫苗接种 准生证 村卫生室 医生态度 生育补贴 "
     "救护车收费 药品短缺 独生子女证 护士编制 病历复印 体检报告",
 }
-_SAYINGS = (
+_STOCK_PHRASES = (
     "一直没人管 说了三次还是老样子 影响老人休息 请尽快处理 邻居们意见很大 "
     "到底归哪个部门 希望给个答复 已经拖了半年 孩子也跟着受罪 大家都盼着解决"
 )
 
 
-def _synthetic(count: int, seed: int = 1) -> list[Example]:
+def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
     """Generate labelled messages from word lists, one in twelve also naming a subject of any category."""
     rng = random.Random(seed)  # noqa: S311
-    labels, sayings = sorted(_SUBJECTS), _SAYINGS.split()
+    labels, sayings = sorted(_SUBJECTS), _STOCK_PHRASES.split()
     every = [subject for subjects in _SUBJECTS.values() for subject in subjects.split()]
     found = []
     for at in range(count):
@@ -387,13 +398,13 @@ def _synthetic(count: int, seed: int = 1) -> list[Example]:
     return found
 
 
-def _synthetic_topics() -> list[Message]:
+def _generate_topic_messages() -> list[Message]:
     """Generate three topics raised by 50, 40 and 30 people among 800 other messages."""
     rng = random.Random(2)  # noqa: S311
     start = datetime(2031, 1, 1)  # noqa: DTZ001
     said = [
         Message(e.detail, f"u{at}", start + timedelta(hours=at), e.title)
-        for at, e in enumerate(_synthetic(800, seed=5))
+        for at, e in enumerate(_generate_labelled_examples(800, seed=5))
     ]
     planted = (
         ("海棠湾小区", "搅拌站噪音 搅拌站粉尘 搅拌站彻夜开工"),
@@ -405,6 +416,8 @@ def _synthetic_topics() -> list[Message]:
             one, two = rng.sample(what.split(), 2)
             when = start + timedelta(hours=rng.randrange(800))
             said.append(
-                Message(f"{place}{one},{two},{rng.choice(_SAYINGS.split())}。", f"{place}{at}", when, f"{place}{one}")
+                Message(
+                    f"{place}{one},{two},{rng.choice(_STOCK_PHRASES.split())}。", f"{place}{at}", when, f"{place}{one}"
+                )
             )
     return said

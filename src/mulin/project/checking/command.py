@@ -16,14 +16,14 @@ if TYPE_CHECKING:
 UNSAFE = 2
 
 
-def add_parser(commands: Any) -> None:
+def add_check_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser(
         "check", help="name what is unsafe or missing here; status 0 fine, 1 wants care, 2 unsafe"
     )
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_check_command)
 
 
-def run(args: argparse.Namespace) -> int:  # noqa: ARG001
+def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     """Print every finding of `mulin check`; return the worst level as the exit status."""
     try:
         prepare()
@@ -32,7 +32,7 @@ def run(args: argparse.Namespace) -> int:  # noqa: ARG001
         return UNSAFE
     from django.utils import timezone  # noqa: PLC0415
 
-    found = list(findings(timezone.now()))
+    found = list(run_deployment_checks(timezone.now()))
     for one in found:
         sys.stdout.write(f"{one}\n")
     worst = max((one.level for one in found), default=0)
@@ -41,10 +41,10 @@ def run(args: argparse.Namespace) -> int:  # noqa: ARG001
     return worst
 
 
-def findings(now: datetime) -> Iterator[Finding]:
+def run_deployment_checks(now: datetime) -> Iterator[Finding]:
     """Yield the findings of all environment, database and machine checks."""
     from mulin.project.checking import database, environment, machine  # noqa: PLC0415
 
-    yield from environment.findings()
-    yield from database.findings(now)
-    yield from machine.findings(now)
+    yield from environment.check_environment()
+    yield from database.check_database(now)
+    yield from machine.check_machine(now)

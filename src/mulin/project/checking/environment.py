@@ -15,10 +15,10 @@ from django.core import checks
 from mulin.core.notifications import ports
 from mulin.core.notifications.short_forms import TemplateKind
 from mulin.project import storage_settings
-from mulin.project.checking.finding import CARE, UNSAFE, Finding
+from mulin.project.checking.finding import UNSAFE, WARNING, Finding
 from mulin.project.upkeep import alerts
 
-KNOWN = frozenset(
+KNOWN_VARIABLES = frozenset(
     [
         "MULIN_ALERT_TO",
         "MULIN_BACKUP",
@@ -68,7 +68,7 @@ KNOWN = frozenset(
         "MULIN_WECHAT_TOKEN",
         "MULIN_WECHAT_VARIABLES",
         "MULIN_WORKERS",
-        *storage_settings.NAMES,
+        *storage_settings.S3_VARIABLES,
         *(
             f"MULIN_{way}_{name}_{form.name}"
             for way, name, form in product(("SMS", "WECHAT"), ("TEMPLATE", "VARIABLES"), TemplateKind)
@@ -76,28 +76,28 @@ KNOWN = frozenset(
         ),
     ]
 )
-LONG_ENOUGH, SIGNS_ENOUGH = 50, 12
+MIN_KEY_LENGTH, MIN_DISTINCT_CHARACTERS = 50, 12
 OLDEST_PYTHON = (3, 11)
 # said by our own findings, or no matter here: the site is one host and not on a browser's preload list
-OF_DJANGO_LEFT_OUT = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))
+IGNORED_DJANGO_CHECKS = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))
 
 
-def findings(environ: Mapping[str, str] = os.environ) -> Iterator[Finding]:
+def check_environment(environ: Mapping[str, str] = os.environ) -> Iterator[Finding]:
     """Yield findings about the settings and the software versions."""
-    yield from _mode()
-    yield from _key(settings.SECRET_KEY, "MULIN_SECRET_KEY")
+    yield from _check_production_mode()
+    yield from _check_secret_key(settings.SECRET_KEY, "MULIN_SECRET_KEY")
     for former in settings.SECRET_KEY_FALLBACKS:
-        yield from _key(str(former), "MULIN_SECRET_KEY_FALLBACKS")
-    yield from _hosts()
-    yield from unknown(environ)
-    yield from _ports()
-    yield from _films()
-    yield from _alerts()
-    yield from _versions()
-    yield from _django()
+        yield from _check_secret_key(str(former), "MULIN_SECRET_KEY_FALLBACKS")
+    yield from _check_hosts_and_https()
+    yield from check_unknown_variables(environ)
+    yield from _check_notification_gateways()
+    yield from _check_films_folder()
+    yield from _check_alert_recipients()
+    yield from _check_software_versions()
+    yield from _run_django_checks()
 
 
-def _mode() -> Iterator[Finding]:
+def _check_production_mode() -> Iterator[Finding]:
     if settings.DEBUG:
         yield Finding(
             UNSAFE, "debug", "DEBUG 开着，出错的页面会把内部情况给外人看。",
@@ -111,8 +111,12 @@ def _mode() -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _key(key: str, name: str) -> Iterator[Finding]:
-    if len(key) < LONG_ENOUGH or len(set(key)) < SIGNS_ENOUGH or key.startswith(("only-for-the-demo", "django-insec")):
+def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
+    if (
+        len(key) < MIN_KEY_LENGTH
+        or len(set(key)) < MIN_DISTINCT_CHARACTERS
+        or key.startswith(("only-for-the-demo", "django-insec"))
+    ):
         command = "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'"
         yield Finding(
             UNSAFE, "key", f"{name} 太短或太简单，回执和登录都靠它。",
@@ -122,7 +126,7 @@ def _key(key: str, name: str) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _hosts() -> Iterator[Finding]:
+def _check_hosts_and_https() -> Iterator[Finding]:
     if not settings.ALLOWED_HOSTS or "*" in settings.ALLOWED_HOSTS:
         yield Finding(
             UNSAFE, "hosts", "没有写明网址（MULIN_HOSTS 空着或是 *）。", "MULIN_HOSTS is empty or *.",
@@ -131,14 +135,14 @@ def _hosts() -> Iterator[Finding]:
         )  # fmt: skip
     if not settings.HTTPS:
         yield Finding(
-            CARE, "https", "没有用 HTTPS，同一网络里的人能看见密码和原话。",
+            WARNING, "https", "没有用 HTTPS，同一网络里的人能看见密码和原话。",
             "No HTTPS: whoever shares the network reads along.",
             "只在封闭的局域网里才可以。请用 deploy/Caddyfile 开 HTTPS，去掉 MULIN_HTTPS=0。",
             "Right on a closed network only. Put deploy/Caddyfile in front and remove MULIN_HTTPS=0.",
         )  # fmt: skip
 
 
-def _films() -> Iterator[Finding]:
+def _check_films_folder() -> Iterator[Finding]:
     """Check that the video folder is writable and apart from the data, because the proxy serves it publicly."""
     if not settings.MULIN_FILMS:
         return
@@ -151,24 +155,24 @@ def _films() -> Iterator[Finding]:
         )  # fmt: skip
     elif not folder.is_dir() or not os.access(folder, os.W_OK):
         yield Finding(
-            CARE, "films", f"写不进 {folder}，空中课堂放不了录像。", f"{folder} cannot be written: no film is shown.",
+            WARNING, "films", f"写不进 {folder}，空中课堂放不了录像。", f"{folder} cannot be written: no film is shown.",
             f"请建好：install -d -m 0755 -o mulin {folder}", f"Create it: install -d -m 0755 -o mulin {folder}",
         )  # fmt: skip
 
 
-def unknown(environ: Mapping[str, str]) -> Iterator[Finding]:
+def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:
     """Warn about MULIN* environment variables that nothing reads, which are probably mistyped."""
     for name in sorted(environ):
-        if name.startswith("MULIN") and name not in KNOWN:
-            near = difflib.get_close_matches(name, KNOWN, n=1)
+        if name.startswith("MULIN") and name not in KNOWN_VARIABLES:
+            near = difflib.get_close_matches(name, KNOWN_VARIABLES, n=1)
             maybe_zh, maybe_en = (f"是不是 {near[0]}？", f"Is it {near[0]}?") if near else ("", "")
             yield Finding(
-                CARE, "unknown", f"没有 {name} 这个设置。{maybe_zh}", f"Nobody reads {name}. {maybe_en}".strip(),
+                WARNING, "unknown", f"没有 {name} 这个设置。{maybe_zh}", f"Nobody reads {name}. {maybe_en}".strip(),
                 "请改正或删掉。", "Correct it or take it away.",
             )  # fmt: skip
 
 
-def _ports() -> Iterator[Finding]:
+def _check_notification_gateways() -> Iterator[Finding]:
     """Report notification gateways that are configured but cannot be used."""
     for way, setting in ports.GATEWAY_SETTINGS.items():
         name = ports.get_backend_setting(way)
@@ -185,16 +189,16 @@ def _ports() -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def _alerts() -> Iterator[Finding]:
-    for way in sorted({way for way, _to in alerts.recipients() if not ports.get_backend_setting(way)}):
+def _check_alert_recipients() -> Iterator[Finding]:
+    for way in sorted({way for way, _to in alerts.list_alert_recipients() if not ports.get_backend_setting(way)}):
         setting = ports.GATEWAY_SETTINGS[way]
         yield Finding(
-            CARE, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
+            WARNING, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
             f"请设好 {setting}。", f"Set {setting}.",
         )  # fmt: skip
 
 
-def _versions() -> Iterator[Finding]:
+def _check_software_versions() -> Iterator[Finding]:
     import sqlite3  # noqa: PLC0415 - only its version is asked
 
     if sys.version_info < OLDEST_PYTHON:
@@ -209,9 +213,9 @@ def _versions() -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _django() -> Iterator[Finding]:
+def _run_django_checks() -> Iterator[Finding]:
     """Yield the messages of Django's `check --deploy` that Mulin's own checks do not cover."""
     for one in checks.run_checks(include_deployment_checks=True):
-        if one.id not in OF_DJANGO_LEFT_OUT and not one.is_silenced():
-            level = UNSAFE if one.level >= checks.ERROR else CARE
+        if one.id not in IGNORED_DJANGO_CHECKS and not one.is_silenced():
+            level = UNSAFE if one.level >= checks.ERROR else WARNING
             yield Finding(level, str(one.id), f"Django 提示：{one.msg}", "Django says so.", str(one.hint or ""), "")

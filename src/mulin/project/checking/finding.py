@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-CARE, UNSAFE = 1, 2
+WARNING, UNSAFE = 1, 2
 
 
 @dataclass(frozen=True)
 class Finding:
-    """A problem and its remedy, in Chinese and English; `level` is `CARE` or `UNSAFE`."""
+    """A problem and its remedy, in Chinese and English; `level` is `WARNING` or `UNSAFE`."""
 
     level: int
     code: str

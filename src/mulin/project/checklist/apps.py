@@ -15,4 +15,4 @@ class ChecklistConfig(AppConfig):
         from mulin.core.access import pending  # noqa: PLC0415
         from mulin.project.checklist import progress  # noqa: PLC0415
 
-        pending.register_landing_page(progress.choose_landing)
+        pending.register_landing_page(progress.choose_landing_page)

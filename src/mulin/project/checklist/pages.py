@@ -26,7 +26,7 @@ class PreviewedForm(forms.Form):
 
 
 @dataclass(frozen=True)
-class Table:
+class PreviewTable:
     """A small table of text that previews what a form would save."""
 
     caption: str
@@ -40,13 +40,13 @@ class Table:
         return hashlib.sha256(repr(self.rows).encode()).hexdigest()[:16]
 
 
-def build_subject(facts: str = "", **context: object) -> ActionSubject:
+def build_checklist_subject(facts: str = "", **context: object) -> ActionSubject:
     """Return the checklist as the subject of an action page."""
     return ActionSubject(title=_("开通清单"), url=reverse("checklist:steps"), facts=facts, context=lambda: context)
 
 
 def show_preview(
-    request: Request, subject: ActionSubject, action: Action, form: PreviewedForm, preview: Table
+    request: Request, subject: ActionSubject, action: Action, form: PreviewedForm, preview: PreviewTable
 ) -> HttpResponse | None:
     """Render the form with a preview of its result; return None if the user has already seen this preview."""
     if form.cleaned_data["shown"] == preview.digest:
@@ -57,7 +57,7 @@ def show_preview(
     return render_action(request, replace(subject, context=lambda: context), saving, "", form)
 
 
-def ask_for_communities(request: Request) -> HttpResponse:
+def redirect_to_communities_step(request: Request) -> HttpResponse:
     """Redirect to the checklist step that adds communities, which the other steps depend on."""
     messages.warning(request, _("这一步要用到社区和村，请先填写它们。"))
     return redirect("checklist:communities")

@@ -22,11 +22,11 @@ from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.workbench import Action, serve_action
-from mulin.project.checklist.pages import build_subject
-from mulin.project.checklist.progress import VERB, get_street
+from mulin.project.checklist.pages import build_checklist_subject
+from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 
 
-def _name_field(place: Place) -> str:
+def _format_phone_field_name(place: Place) -> str:
     return f"phone_{place.path.strip('/').replace('/', '_')}"
 
 
@@ -36,15 +36,15 @@ class PhonesForm(forms.Form):
     def __init__(self, *args: Any, places: Sequence[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         for place in places:
-            self.fields[_name_field(place)] = PhoneField(
+            self.fields[_format_phone_field_name(place)] = PhoneField(
                 label=place.title, initial=place.phone, show_hidden_initial=True
             )
 
 
-@declare_page_access(verb=VERB, post=True)
-def edit_phones(request: Request) -> HttpResponse:
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def edit_duty_phones(request: Request) -> HttpResponse:
     """Show or save the duty telephones."""
-    places = [get_street(request.viewer), *list_communities()]
+    places = [get_managed_street_or_404(request.viewer), *list_communities()]
     action = Action(
         _("值班电话"),
         partial(_save_phones, places, request.viewer),
@@ -53,16 +53,16 @@ def edit_phones(request: Request) -> HttpResponse:
         button=_("保存"),
         success=_("已保存，一分钟内所有页面都会换上。"),
     )
-    return serve_action(request, build_subject(), action)
+    return serve_action(request, build_checklist_subject(), action)
 
 
 def _save_phones(places: Sequence[Place], by: Viewer, form: PhonesForm) -> None:
     now = timezone.now()
     with transaction.atomic():
         for place in places:
-            if _name_field(place) not in form.changed_data:
+            if _format_phone_field_name(place) not in form.changed_data:
                 continue
-            phone = form.cleaned_data[_name_field(place)]
+            phone = form.cleaned_data[_format_phone_field_name(place)]
             # An office or committee follows its place's number unless it has a different one of its own.
             bodies = list_responsible_units().filter(
                 place=place, kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE], phone__in=["", place.phone]

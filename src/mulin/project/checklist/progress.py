@@ -16,9 +16,9 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.days import to_local_date
 from mulin.project.checklist.models import Setup
-from mulin.project.checklist.steps import list_steps
+from mulin.project.checklist.steps import list_setup_steps
 
-VERB = "access.manage"
+SETUP_PERMISSION = "access.manage"
 
 
 def begin_setup(*, now: datetime) -> None:
@@ -32,33 +32,33 @@ def end_setup(now: datetime) -> None:
     Setup.objects.filter(ended_at=None).update(ended_at=now)
 
 
-def is_setting_up() -> bool:
+def is_setup_in_progress() -> bool:
     """Return whether the installation's setup has begun and not ended."""
     return Setup.objects.filter(ended_at=None).exists()
 
 
-def manages_street(viewer: Viewer) -> bool:
+def may_manage_street(viewer: Viewer) -> bool:
     """Return whether the viewer administers the whole sub-district rather than one community."""
-    return any(grant.verb == VERB and grant.path.count("/") <= 1 for grant in viewer.grants)
+    return any(grant.verb == SETUP_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 
-def get_street(viewer: Viewer) -> Place:
+def get_managed_street_or_404(viewer: Viewer) -> Place:
     """Return the sub-district if the viewer administers it; otherwise raise Http404."""
     found = find_subdistrict()
-    if found is None or not viewer.can(VERB, found.path):
+    if found is None or not viewer.can(SETUP_PERMISSION, found.path):
         raise Http404
     return found
 
 
-def choose_landing(login: Login) -> str:
+def choose_landing_page(login: Login) -> str:
     """Return the checklist's URL for an administrator with steps left; end the setup once all are done."""
-    if login.kind != Login.Kind.STAFF or not is_setting_up():
+    if login.kind != Login.Kind.STAFF or not is_setup_in_progress():
         return ""
     now = timezone.now()
     viewer = build_login_viewer(login, today=to_local_date(now))
-    if not manages_street(viewer):
+    if not may_manage_street(viewer):
         return ""
-    if all(step.done for step in list_steps(get_street(viewer), viewer, now)):
+    if all(step.done for step in list_setup_steps(get_managed_street_or_404(viewer), viewer, now)):
         end_setup(now)
         return ""
     return reverse("checklist:steps")

@@ -21,7 +21,7 @@ from mulin.core.records.days import to_local_date
 SOURCE = gettext_noop("开通时选定的常用分工")  # also tells these routes from those that were added one by one
 FIRM, COMMITTEE, OFFICE = "firm", "committee", "office"
 # Every other category is the committee's, among them 物业服务: no firm should judge complaints about itself.
-USUAL = dict.fromkeys(("shared", "utilities", "clean", "parking", "green"), FIRM) | dict.fromkeys(
+DEFAULT_HANDLERS = dict.fromkeys(("shared", "utilities", "clean", "parking", "green"), FIRM) | dict.fromkeys(
     ("health", "school", "resettlement"), OFFICE
 )
 Routes = dict[tuple[Place, str], Group]  # by place and category; an empty category is everything else
@@ -79,7 +79,7 @@ class RoutingTable:
             return str(named[0].uuid)
         if any(row.unit.kind == GroupKind.PROPERTY for row in routes):
             return FIRM
-        usual = USUAL.get(category, COMMITTEE)
+        usual = DEFAULT_HANDLERS.get(category, COMMITTEE)
         if usual == OFFICE:
             return COMMITTEE if self._usual else next(iter(self.street_units))
         # Saved routes that name no firm at all cannot say which categories would be a firm's.

@@ -20,10 +20,16 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, serve_action
-from mulin.project.checklist.pages import PreviewedForm, Table, ask_for_communities, build_subject, show_preview
-from mulin.project.checklist.progress import VERB, get_street
+from mulin.project.checklist.pages import (
+    PreviewedForm,
+    PreviewTable,
+    build_checklist_subject,
+    redirect_to_communities_step,
+    show_preview,
+)
+from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 from mulin.project.checklist.routing import COMMITTEE, FIRM, Routes, RoutingTable
-from mulin.project.checklist.steps import list_without_body, name_places
+from mulin.project.checklist.steps import format_place_names, list_places_missing_unit
 
 
 class RoutingForm(PreviewedForm):
@@ -38,7 +44,7 @@ class RoutingForm(PreviewedForm):
                     name, firm = f"firm_{place.uuid.hex}", table.find_firm(place)
                     self._places[name] = place, firms
                     self.fields[name] = forms.ChoiceField(
-                        label=_label_place(place, home, table),
+                        label=_format_place_label(place, home, table),
                         choices=[(COMMITTEE, _("没有物业")), *((key, one.title) for key, one in firms.items())],
                         initial=str(firm.uuid) if firm else COMMITTEE,
                     )
@@ -66,28 +72,28 @@ class RoutingForm(PreviewedForm):
         return {code: self.cleaned_data[name] for name, code in self._categories.items()}
 
 
-def _label_place(place: Place, home: Place, table: RoutingTable) -> str:
+def _format_place_label(place: Place, home: Place, table: RoutingTable) -> str:
     if place != home:
         return f"{home.title} · {place.title}"
     return _("%(name)s · 小区以外") % {"name": home.title} if table.list_estates(home) else home.title
 
 
-@declare_page_access(verb=VERB, post=True)
-def offer_routes(request: Request) -> HttpResponse:
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def edit_default_routes(request: Request) -> HttpResponse:
     """Propose the default routing table, preview its effect on each place, and save it."""
     by, now = request.viewer, timezone.now()
-    street, table = get_street(by), RoutingTable(to_local_date(now))
+    street, table = get_managed_street_or_404(by), RoutingTable(to_local_date(now))
     if not table.homes:
-        return ask_for_communities(request)
-    if list_without_body(street, table.homes):
+        return redirect_to_communities_step(request)
+    if list_places_missing_unit(street, table.homes):
         messages.warning(request, _("分工要用到办事处和每个社区的居（村）委会，请先登记它们。"))
         return redirect("checklist:units")
-    subject = build_subject("checklist/routing_facts.html")
+    subject = build_checklist_subject("checklist/routing_facts.html")
 
     def preview_or_save_routes(form: RoutingForm) -> HttpResponse | None:
         firms, handlers = form.get_firms(), form.get_handlers()
         planned = table.plan_routes(firms, handlers)
-        shown = show_preview(request, subject, action, form, _build_preview(table, planned, firms))
+        shown = show_preview(request, subject, action, form, _build_routes_preview(table, planned, firms))
         if shown is None:
             table.save_routes(planned, by=by, now=now)
             messages.success(request, _("已保存。"))
@@ -105,7 +111,7 @@ def offer_routes(request: Request) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _build_preview(table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]) -> Table:
+def _build_routes_preview(table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]) -> PreviewTable:
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
     rows, without = [], []
     for home in table.homes:
@@ -120,8 +126,10 @@ def _build_preview(table: RoutingTable, planned: Routes, firms: dict[Place, Grou
                 without.append(place)
     notes = []
     if without:
-        notes.append(_("这些小区没有物业，本该物业办的事归居（村）委会：%(names)s。") % {"names": name_places(without)})
+        notes.append(
+            _("这些小区没有物业，本该物业办的事归居（村）委会：%(names)s。") % {"names": format_place_names(without)}
+        )
     if table.own:
         said = _("分工表里另有 %(n)s 条是单独定的，都留着；同一件事有几条的，按离得最近的地方那一条。")
         notes.append(said % {"n": len(table.own)})
-    return Table(_("会这样分工"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)
+    return PreviewTable(_("会这样分工"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)

@@ -15,9 +15,9 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal
 from mulin.core.typed import normalize_input
-from mulin.project.checklist.steps import list_without_body
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.logins import UNIT, is_role, role_names
+from mulin.project.checklist.steps import list_places_missing_unit
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.logins import UNIT, get_role_labels, is_role_name
 
 Cells = dict[str, str]  # by the codes of the list's fields
 
@@ -36,10 +36,10 @@ _UNIT_KINDS = (
 )
 
 
-def split_line(line: str) -> tuple[list[str], str]:
+def split_words_and_phone(line: str) -> tuple[list[str], str]:
     """Split a typed line into its words and its phone number.
 
-    >>> split_line("2、桂花社区，电话：0571-8800 1234")
+    >>> split_words_and_phone("2、桂花社区，电话：0571-8800 1234")
     (['桂花社区'], '0571-8800 1234')
     """
     text = _NUMBERING.sub("", normalize_input(line))
@@ -52,18 +52,18 @@ def split_line(line: str) -> tuple[list[str], str]:
     return words, phones[0][1] if phones else ""
 
 
-class LineReader:
+class SetupLineParser:
     """A parser of the lines typed into one setup form, aware of the registered places and units."""
 
     def __init__(self, street: Place) -> None:
-        self._street, self._atlas = street, Atlas(doors=False)
+        self._street, self._atlas = street, PlaceIndex(doors=False)
         self._homes = [place for place in self._atlas.by_path.values() if place.kind in COMMUNITIES]
         self._codes = {place.name_key: place.code for place in self._homes}
         self._units = {unit.name_key for unit in list_responsible_units()}
 
     def parse_community_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with one community's name, optional code and phone number, or with several names."""
-        words, phone = split_line(line)
+        words, phone = split_words_and_phone(line)
         codes = [word.upper() for word in words if _CODE.fullmatch(word)]
         names = [word for word in words if not _CODE.fullmatch(word)]
         kind = None
@@ -75,7 +75,7 @@ class LineReader:
             name = _COMMITTEE.sub(lambda found: "村" if "村" in found[0] else "社区", written)
             yield {
                 "name": name,
-                "kind": str((kind or _read_kind(name, sure=name != written)).label),
+                "kind": str((kind or _infer_place_kind(name, sure=name != written)).label),
                 "code": self._choose_community_code(name, codes[0] if codes else ""),
                 "phone": phone,
             }
@@ -92,12 +92,12 @@ class LineReader:
 
     def parse_staff_line(self, line: str) -> Iterator[Cells]:
         """Parse a name followed by roles, community or unit, and username in any order; drop any phone number."""
-        name, *words = split_line(line)[0] or [""]
+        name, *words = split_words_and_phone(line)[0] or [""]
         if len(name) == 1 and words and len(words[0]) == 1:  # a name of two characters, widened
             name += words.pop(0)
         cells, roles = {"name": name}, []
         for word in words:
-            code = "role" if is_role(word) else self._classify_staff_word(word)
+            code = "role" if is_role_name(word) else self._classify_staff_word(word)
             if code == "role":
                 roles.append(word)
             elif cells.setdefault(code, word) != word:
@@ -106,7 +106,7 @@ class LineReader:
             raise Refusal(_("请在姓名后面写上角色，比如社工、书记、街道办。"))
         if len(self._homes) == 1 and roles and not {"街道办", "管理员"} & set(roles) and "group" not in cells:
             cells.setdefault("community", self._homes[0].name)
-        yield cells | {"role": "、".join(roles) or role_names()[UNIT]}
+        yield cells | {"role": "、".join(roles) or get_role_labels()[UNIT]}
 
     def _classify_staff_word(self, word: str) -> str:
         if self._atlas.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
@@ -119,7 +119,7 @@ class LineReader:
 
     def parse_unit_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with a unit's name and, optionally, its kind, the places served and its phone number."""
-        words, phone = split_line(line)
+        words, phone = split_words_and_phone(line)
         if not words:
             raise Refusal(_("请写名字。"))
         labels = {str(kind.label) for kind in GroupKind}
@@ -147,7 +147,7 @@ class LineReader:
     def list_missing_units(self, typed: list[Cells]) -> Iterator[Cells]:
         """Yield rows for the sub-district office and the committees that are neither registered nor typed."""
         there = {(cells["kind"], cells["community"]) for cells in typed}
-        for place in list_without_body(self._street, self._homes):
+        for place in list_places_missing_unit(self._street, self._homes):
             if place.kind == Kind.STREET:
                 kind, name = GroupKind.OFFICE, f"{place.name.removesuffix('办事处')}办事处"
             elif place.kind == Kind.VILLAGE:
@@ -163,7 +163,7 @@ class LineReader:
         return place.title if place else text
 
 
-def _read_kind(name: str, *, sure: bool) -> Kind:
+def _infer_place_kind(name: str, *, sure: bool) -> Kind:
     """Tell community from village by a name's ending; refuse 新村, which is usually a housing estate."""
     kind = next((kind for ending, kind in _ENDINGS.items() if name.endswith(ending) and name != ending), None)
     if kind is None or (name.endswith("新村") and not sure):

@@ -23,23 +23,29 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import Action, Link, serve_action
-from mulin.project.checklist.pages import PreviewedForm, Table, ask_for_communities, build_subject, show_preview
-from mulin.project.checklist.progress import VERB, get_street
-from mulin.project.checklist.typed_lines import Cells, LineReader
+from mulin.project.checklist.pages import (
+    PreviewedForm,
+    PreviewTable,
+    build_checklist_subject,
+    redirect_to_communities_step,
+    show_preview,
+)
+from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
+from mulin.project.checklist.typed_lines import Cells, SetupLineParser
 from mulin.project.imports import history
-from mulin.project.imports.lists import KINDS, Kind, bring_in
-from mulin.project.imports.plan import Plan
-from mulin.project.spreadsheet import Cell, Line, Sheet
+from mulin.project.imports.lists import IMPORT_TYPES, ImportType, import_list
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow
 
-LONGEST = 20_000
-MOST_LINES = 300
+MAX_TEXT_LENGTH = 20_000
+MAX_LINES = 300
 
 
 @dataclass(frozen=True)
-class TypedList:
+class TypedListPage:
     """The definition of one typed-list page: its import type, its line parser and its texts."""
 
-    kind: Kind
+    kind: ImportType
     title: str
     hint: str
     example: tuple[str, ...]
@@ -54,24 +60,24 @@ class TypedList:
 class LinesForm(PreviewedForm):
     """A form with one text area for the lines of a typed list."""
 
-    def __init__(self, *args: Any, typed: TypedList, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, typed: TypedListPage, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["lines"] = forms.CharField(
             label=typed.title,
             help_text=typed.hint,
             required=typed.complete is None,
-            max_length=LONGEST,
+            max_length=MAX_TEXT_LENGTH,
             strip=False,
             widget=forms.Textarea(attrs={"rows": 8}),
         )
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
 def add_communities(request: Request) -> HttpResponse:
     """Add communities and villages."""
-    reader = LineReader(get_street(request.viewer))
-    typed = TypedList(
-        KINDS["places"],
+    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
+    typed = TypedListPage(
+        IMPORT_TYPES["places"],
         _("社区和村"),
         _("一行一个，也可以从别处粘贴过来。值班电话可以跟在后面。"),
         ("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
@@ -80,17 +86,17 @@ def add_communities(request: Request) -> HttpResponse:
         reader.parse_community_line,
         Link(_("楼栋房屋"), reverse("places:list")),
     )
-    return _serve(request, typed, reader)
+    return _serve_typed_list(request, typed, reader)
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
 def add_staff(request: Request) -> HttpResponse:
     """Create staff accounts from typed lines, then redirect to printing their initial passwords."""
-    reader = LineReader(get_street(request.viewer))
+    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
     if not list_communities().exists():
-        return ask_for_communities(request)
-    typed = TypedList(
-        KINDS["logins"],
+        return redirect_to_communities_step(request)
+    typed = TypedListPage(
+        IMPORT_TYPES["logins"],
         _("工作人员"),
         _("一行一位：姓名、角色、社区。角色写社工、书记、街道办或回访员。登录名不写就用姓名。"),
         ("王芳 书记 桂花社区", "李明 社工 荷塘村 liming", "周强 街道办"),
@@ -100,17 +106,17 @@ def add_staff(request: Request) -> HttpResponse:
         Link(_("账号与权限"), reverse("access:logins")),
         onward="access:slips",
     )
-    return _serve(request, typed, reader)
+    return _serve_typed_list(request, typed, reader)
 
 
-@declare_page_access(verb=VERB, post=True)
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
 def add_units(request: Request) -> HttpResponse:
     """Add units from typed lines, along with any missing sub-district office and committees."""
-    reader = LineReader(get_street(request.viewer))
+    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
     if not list_communities().exists():
-        return ask_for_communities(request)
-    typed = TypedList(
-        KINDS["units"],
+        return redirect_to_communities_step(request)
+    typed = TypedListPage(
+        IMPORT_TYPES["units"],
         _("承办单位"),
         _("一行一家：名称、电话。只管一个社区或小区的，再写上是哪一个。办事处和居（村）委会不用写，会一起登记。"),
         ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
@@ -120,28 +126,30 @@ def add_units(request: Request) -> HttpResponse:
         Link(_("单位与组织"), reverse("groups")),
         complete=reader.list_missing_units,
     )
-    return _serve(request, typed, reader)
+    return _serve_typed_list(request, typed, reader)
 
 
-def _serve(request: Request, typed: TypedList, reader: LineReader) -> HttpResponse:
-    subject = build_subject("checklist/typed_facts.html", typed=typed, upload=reverse(f"imports:{typed.kind.code}"))
+def _serve_typed_list(request: Request, typed: TypedListPage, reader: SetupLineParser) -> HttpResponse:
+    subject = build_checklist_subject(
+        "checklist/typed_facts.html", typed=typed, upload=reverse(f"imports:{typed.kind.code}")
+    )
 
     def preview_or_save_lines(form: LinesForm) -> HttpResponse | str:
         lines = form.cleaned_data["lines"].splitlines()
-        rows, wrong = _read_lines(typed, lines)
+        rows, wrong = _parse_typed_lines(typed, lines)
         sheet, mapped = _build_sheet(typed, rows)
         plan = typed.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapped)
         wrong += [(one.line, one.what) for one in plan.problems]
         if wrong:
-            *first, last = (_describe_mistake(lines, number, why) for number, why in sorted(wrong))
+            *first, last = (_describe_line_error(lines, number, why) for number, why in sorted(wrong))
             for sentence in first:
                 form.add_error(None, sentence)
             raise Refusal(last)
         if not plan.new + plan.changed:
             raise Refusal(_("没有新的内容：这些都已经登记过了。"))
-        shown = show_preview(request, subject, action, form, _build_preview(typed, reader, rows, plan))
+        shown = show_preview(request, subject, action, form, _build_rows_preview(typed, reader, rows, plan))
         if shown is None:
-            _store(request, typed, sheet, mapped)
+            _import_typed_rows(request, typed, sheet, mapped)
         return shown or reverse(typed.onward)
 
     action = Action(
@@ -155,7 +163,7 @@ def _serve(request: Request, typed: TypedList, reader: LineReader) -> HttpRespon
     return serve_action(request, subject, action)
 
 
-def _read_lines(typed: TypedList, lines: list[str]) -> tuple[list[tuple[int, Cells]], list[tuple[int, str]]]:
+def _parse_typed_lines(typed: TypedListPage, lines: list[str]) -> tuple[list[tuple[int, Cells]], list[tuple[int, str]]]:
     """Parse typed lines into rows and errors, each with its line number; generated rows have number 0."""
     rows, wrong = list[tuple[int, Cells]](), []
     for number, line in enumerate(lines, 1):
@@ -163,29 +171,33 @@ def _read_lines(typed: TypedList, lines: list[str]) -> tuple[list[tuple[int, Cel
             rows += [(number, cells) for cells in typed.read(line)] if line.strip() else []
         except Refusal as refusal:
             wrong.append((number, str(refusal)))
-        if len(rows) + len(wrong) > MOST_LINES:
-            raise Refusal(_("一次最多写 %(most)s 行，请分几次保存。") % {"most": MOST_LINES})
+        if len(rows) + len(wrong) > MAX_LINES:
+            raise Refusal(_("一次最多写 %(most)s 行，请分几次保存。") % {"most": MAX_LINES})
     if typed.complete:
         rows += [(0, cells) for cells in typed.complete([cells for _number, cells in rows])]
     return rows, wrong
 
 
-def _describe_mistake(lines: list[str], number: int, why: str) -> str:
+def _describe_line_error(lines: list[str], number: int, why: str) -> str:
     if not number:
         return why
     return _("第 %(n)s 行“%(text)s”：%(why)s") % {"n": number, "text": lines[number - 1].strip()[:20], "why": why}
 
 
-def _build_sheet(typed: TypedList, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
-    lines = (Line(number, tuple(Cell(cells.get(code, "")) for code in typed.columns)) for number, cells in rows)
+def _build_sheet(typed: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
+    lines = (
+        SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in typed.columns)) for number, cells in rows
+    )
     return Sheet(typed.columns, tuple(lines), answers={}), {code: n for n, code in enumerate(typed.columns)}
 
 
-def _build_preview(typed: TypedList, reader: LineReader, rows: list[tuple[int, Cells]], plan: Plan) -> Table:
+def _build_rows_preview(
+    typed: TypedListPage, reader: SetupLineParser, rows: list[tuple[int, Cells]], plan: ImportPlan
+) -> PreviewTable:
     labels = {field.code: str(field.label) for field in typed.kind.fields}
     filled = [code for code in typed.columns if any(cells.get(code) for _number, cells in rows)]
     counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
-    return Table(
+    return PreviewTable(
         _("读成了这样：新 %(new)s，改 %(changed)s，没变 %(same)s") % counts,
         [labels[code] for code in filled],
         [[reader.format_preview_cell(code, cells.get(code, "")) for code in filled] for _number, cells in rows],
@@ -193,14 +205,16 @@ def _build_preview(typed: TypedList, reader: LineReader, rows: list[tuple[int, C
     )
 
 
-def _store(request: Request, typed: TypedList, sheet: Sheet, mapped: dict[str, int]) -> None:
+def _import_typed_rows(request: Request, typed: TypedListPage, sheet: Sheet, mapped: dict[str, int]) -> None:
     by, now = request.viewer, timezone.now()
     with transaction.atomic():
         name = _("开通清单：%(title)s") % {"title": typed.title}
-        source = history.begin(kind=typed.kind.code, name=name, data=repr(sheet.lines).encode(), by=by, now=now)
-        plan = bring_in(typed.kind, sheet, mapped, by=by, now=now, source=source)
+        source = history.create_import_record(
+            kind=typed.kind.code, name=name, data=repr(sheet.lines).encode(), by=by, now=now
+        )
+        plan = import_list(typed.kind, sheet, mapped, by=by, now=now, source=source)
         if plan.problems:  # somebody registered one of them in this very moment
             raise Refusal(plan.problems[0].what)
-        history.finish(source)
+        history.mark_import_done(source)
     counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
     messages.success(request, _("存好了：新 %(new)s，改 %(changed)s，没变 %(same)s。") % counts)

@@ -21,33 +21,38 @@ from mulin.core.workbench import Action, serve_action
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.schedule import BACKUP
-from mulin.project.checklist.pages import build_subject
-from mulin.project.checklist.progress import VERB, end_setup, get_street, is_setting_up
-from mulin.project.checklist.steps import find_last_backup, list_steps
+from mulin.project.checklist.pages import build_checklist_subject
+from mulin.project.checklist.progress import (
+    SETUP_PERMISSION,
+    end_setup,
+    get_managed_street_or_404,
+    is_setup_in_progress,
+)
+from mulin.project.checklist.steps import find_last_backup_time, list_setup_steps
 
-AS_OFFICE = ("imports:people", "voice:intake")
+OFFICE_ROLE_PAGES = ("imports:people", "voice:intake")
 
 
-@declare_page_access(verb=VERB)
-def show_steps(request: Request) -> HttpResponse:
+@declare_page_access(verb=SETUP_PERMISSION)
+def show_setup_checklist(request: Request) -> HttpResponse:
     """Show every setup step with its progress."""
-    street = get_street(request.viewer)
-    steps = list_steps(street, request.viewer, timezone.now())
+    street = get_managed_street_or_404(request.viewer)
+    steps = list_setup_steps(street, request.viewer, timezone.now())
     context = {
         "street": street,
         "steps": steps,
         "done": sum(step.done for step in steps),
         "next_step": next((step for step in steps if not step.done), None),
-        "lands_here": is_setting_up(),
+        "lands_here": is_setup_in_progress(),
     }
     return render(request, "checklist/steps.html", context)
 
 
-@declare_page_access(verb=VERB, post=True)
-def join_office(request: Request) -> HttpResponse:
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def grant_own_office_role(request: Request) -> HttpResponse:
     """Let the administrator take the office role, then redirect to the step that needs it."""
     by, then = request.viewer, request.GET.get("then", "")
-    street, onward = get_street(by), reverse(then if then in AS_OFFICE else "checklist:steps")
+    street, onward = get_managed_street_or_404(by), reverse(then if then in OFFICE_ROLE_PAGES else "checklist:steps")
     if by.can("office.see", street.path):
         return redirect(onward)
 
@@ -65,14 +70,14 @@ def join_office(request: Request) -> HttpResponse:
         button=_("由我兼任，继续"),
         success=_("角色已授予，立即生效。"),
     )
-    return serve_action(request, build_subject(), action)
+    return serve_action(request, build_checklist_subject(), action)
 
 
 @declare_page_access(verb="system.run", post=True)
-def make_backup(request: Request) -> HttpResponse:
+def start_manual_backup(request: Request) -> HttpResponse:
     """Queue a backup job and redirect to its progress page."""
     by = request.viewer
-    if not by.can("system.run", get_street(by).path):
+    if not by.can("system.run", get_managed_street_or_404(by).path):
         raise Http404
 
     def queue_backup_job(form: IdempotentForm) -> str:
@@ -83,7 +88,7 @@ def make_backup(request: Request) -> HttpResponse:
         return reverse("jobs:progress", args=[job.uuid])
 
     try:
-        plan, unreadable = status.plan(), ""
+        plan, unreadable = status.read_backup_settings(), ""
     except Unusable as why:
         plan, unreadable = None, str(why)
     action = Action(
@@ -94,13 +99,15 @@ def make_backup(request: Request) -> HttpResponse:
         note=_("备份在后台做，大家可以照常用。"),
         success="",
     )
-    return serve_action(request, build_subject(plan=plan, unreadable=unreadable, last=find_last_backup()), action)
+    return serve_action(
+        request, build_checklist_subject(plan=plan, unreadable=unreadable, last=find_last_backup_time()), action
+    )
 
 
-@declare_page_access(verb=VERB, post=True)
-def put_away(request: Request) -> HttpResponse:
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def dismiss_setup_checklist(request: Request) -> HttpResponse:
     """Stop using the checklist as the landing page, although steps are left."""
-    get_street(request.viewer)
+    get_managed_street_or_404(request.viewer)
 
     def finish_setup(_form: object) -> str:
         end_setup(timezone.now())
@@ -112,4 +119,4 @@ def put_away(request: Request) -> HttpResponse:
         note=_("以后登录直接到“待办”。清单还在菜单的“设置”里，照样自己打勾。"),
         button=_("保存"),
     )
-    return serve_action(request, build_subject(), action)
+    return serve_action(request, build_checklist_subject(), action)

@@ -22,16 +22,16 @@ from mulin.core.records.days import ZONE, start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo import stories
-from mulin.project.demo.schedule import YEAR, day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import YEAR, get_demo_date
+from mulin.project.demo.telling import DemoContext
 
-Play = Iterator[datetime]
+Timeline = Iterator[datetime]
 HOME, READING_ROOM, PARK = "GH", "桂花图书室", "桂花小游园"
 GUEST = GuestDetails("欧阳惠芬", "000-9000-0001")
-FEWEST = 12  # old neighbours; a demo with fewer has no classes
-PHONE = "从接电话、发语音学到挂号、打车。带上自己的手机和老花镜，学不会可以一遍一遍问。"
+MIN_OLDER_RESIDENTS = 12  # old neighbours; a demo with fewer has no classes
+SMARTPHONE_COURSE_TEXT = "从接电话、发语音学到挂号、打车。带上自己的手机和老花镜，学不会可以一遍一遍问。"
 # Community, days from today to its second lesson, hour, title and description.
-ELSEWHERE = (
+OTHER_COMMUNITY_COURSES = (
     ("YX", 0, 14, "坐着也能做的八段锦", "腿脚不便的坐着练，动作慢，跟不上就歇一歇。穿宽松的衣服来。"),
     ("XZ", 0, 15, "阳台上种点菜", "种了一辈子地的邻居来教：一只泡沫箱，能收一季小青菜。"),
     ("ZT", 1, 9, "剪窗花，贴楼道", "红纸和剪刀这里有。剪好的一半带回家，一半贴在自家楼道。"),
@@ -43,10 +43,10 @@ ELSEWHERE = (
 )
 
 
-class Neighbourhood:
+class ActivitySeeder:
     """The seeder of one community's activities, with older residents to attend and young ones to help."""
 
-    def __init__(self, stage: Stage, code: str = HOME) -> None:
+    def __init__(self, stage: DemoContext, code: str = HOME) -> None:
         self.stage, self.place = stage, stage.ground.communities[code]
         self.worker, self.chance = stage.cast.get_worker(code, 0), random.Random("activities")  # noqa: S311
         here = [one for one in stage.people.values() if one.place_path.startswith(self.place.path) and one.birth_year]
@@ -60,7 +60,7 @@ class Neighbourhood:
 
     def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
-        return start_of_day(day_of(self.stage.today, day)) + timedelta(hours=hour)
+        return start_of_day(get_demo_date(self.stage.today, day)) + timedelta(hours=hour)
 
     def build_action_kwargs(self, row: Activity, now: datetime) -> dict[str, Any]:
         """Return the keyword arguments common to all activity actions, and count one more action."""
@@ -117,7 +117,7 @@ class Neighbourhood:
         wanting: Sequence[Person],
         *,
         hour: float = 9,
-    ) -> Play:
+    ) -> Timeline:
         """Seed a weekly course: announced on `day`, sign-ups closed on day 7, first lesson on day 10."""
         teacher, days = self.old[-1], [day + 10 + 7 * week for week in range(weeks)]
         yield (now := self.get_demo_datetime(day, 9))
@@ -145,7 +145,7 @@ class Neighbourhood:
                 order=order, came=came, excused=away[:1], signed=True, **self.build_action_kwargs(row, now)
             )
 
-    def seed_running_course(self, words: ActivityDescription, ahead: int, hour: int) -> Play:
+    def seed_running_course(self, words: ActivityDescription, ahead: int, hour: int) -> Timeline:
         """Seed a four-lesson course whose first lesson is over and whose second is in `ahead` days."""
         first = YEAR + ahead - 7
         room = Facility.objects.filter(need="activity", place_path__startswith=self.place.path).order_by("pk").first()
@@ -164,7 +164,7 @@ class Neighbourhood:
         came = list(row.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
         rolls.record_attendance(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
 
-    def telephone(self) -> Play:
+    def telephone(self) -> Timeline:
         """Seed three terms of an oversubscribed smartphone course.
 
         Residents who lose a draw apply again next term. The last draw took place last night.
@@ -175,7 +175,11 @@ class Neighbourhood:
             wanting, fresh = [*waiting, *fresh[:new]], [*fresh[new:], *fresh[:new]]
             wanting = list(dict.fromkeys(wanting))
             yield from self.seed_course(
-                ActivityDescription(name, PHONE), day, 2 if day < 200 else 4, min(seats, len(wanting) * 3 // 4), wanting
+                ActivityDescription(name, SMARTPHONE_COURSE_TEXT),
+                day,
+                2 if day < 200 else 4,
+                min(seats, len(wanting) * 3 // 4),
+                wanting,
             )
             lost = SignUp.objects.filter(activity__title=name, lost=True).select_related("person").order_by("pk")
             waiting = [one.person for one in lost if one.person]
@@ -197,7 +201,7 @@ class Neighbourhood:
         ]
         planning.record_activity_money(sums=sums, **self.build_action_kwargs(row, now))
 
-    def seed_flower_campaign(self) -> Play:
+    def seed_flower_campaign(self) -> Timeline:
         """Seed a campaign of flowers for housebound residents, with a report that admits low turnout."""
         lines = [("gift", "花店捐的钱", 500, 500), ("things", "花苗八十盆", 480, 452)]
         yield (now := self.get_demo_datetime(110, 10))
@@ -223,9 +227,9 @@ class Neighbourhood:
             **self.build_action_kwargs(row, now),
         )
 
-    def seed_festival(self) -> Play:
+    def seed_festival(self) -> Timeline:
         """Seed a three-day festival led by the resident who holds the community's neighbour card."""
-        plan, first = stories.read(Path(__file__).with_name("festival.toml")), YEAR - 2
+        plan, first = stories.read_toml_file(Path(__file__).with_name("festival.toml")), YEAR - 2
         yield (now := self.get_demo_datetime(YEAR - 20, 10))
         words = ActivityDescription(
             "桂花新村睦邻节",
@@ -268,16 +272,16 @@ class Neighbourhood:
             self.record_activity_money(whole, plan["money"], now, planned=False)
         yield (now := self.get_demo_datetime(first, 19))
         dates.move_or_cancel_day(
-            day=day_of(self.stage.today, first + 1), why="预报全天大雨", **self.build_action_kwargs(whole, now)
+            day=get_demo_date(self.stage.today, first + 1), why="预报全天大雨", **self.build_action_kwargs(whole, now)
         )
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[Play]:
+def seed_activities(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:
     """Yield one timeline for each demo course, campaign and festival in the given communities."""
-    for code, ahead, hour, title, text in ELSEWHERE:
-        if code in communities and len((there := Neighbourhood(stage, code)).old) >= FEWEST:
+    for code, ahead, hour, title, text in OTHER_COMMUNITY_COURSES:
+        if code in communities and len((there := ActivitySeeder(stage, code)).old) >= MIN_OLDER_RESIDENTS:
             yield there.seed_running_course(ActivityDescription(title, text), ahead, hour)
-    if HOME not in communities or len((here := Neighbourhood(stage)).old) < FEWEST:
+    if HOME not in communities or len((here := ActivitySeeder(stage)).old) < MIN_OLDER_RESIDENTS:
         return
     yield here.telephone()
     fraud = ActivityDescription("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")

@@ -20,52 +20,52 @@ from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.core.records.days import start_of_day
 from mulin.project.demo import stories
-from mulin.project.demo.pictures import photo
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage, number_of
+from mulin.project.demo.pictures import get_demo_photo
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext, get_story_number
 
 FOLDER = Path(__file__).with_suffix("")
 WEEKDAYS = "一二三四五六日"
-FILL = re.compile(r"\{([^{}]+)\}")
-WRITTEN, LOOKED_AT, LATER = timedelta(hours=16, minutes=40), timedelta(hours=8, minutes=35), timedelta(hours=30)
+PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
+WRITTEN, REVIEWED_AT, LATER = timedelta(hours=16, minutes=40), timedelta(hours=8, minutes=35), timedelta(hours=30)
 NEXT_WEEK = timedelta(days=7)
 
 
-def load() -> list[dict[str, Any]]:
+def load_articles() -> list[dict[str, Any]]:
     """Load the demo articles from their TOML files, in date order."""
-    rows = [row for file in sorted(FOLDER.glob("*.toml")) for row in stories.read(file)["article"]]
+    rows = [row for file in sorted(FOLDER.glob("*.toml")) for row in stories.read_toml_file(file)["article"]]
     return sorted(rows, key=lambda row: row["day"])
 
 
-def coming(weekday: str, after: date) -> date:
+def compute_next_weekday(weekday: str, after: date) -> date:
     """Return the first date with the given weekday (such as 周四) at least two days after `after`."""
     wanted = WEEKDAYS.index(weekday[-1])
     return after + timedelta(days=2 + (wanted - after.weekday() - 2) % 7)
 
 
-def filled(text: str, published: date) -> str:
+def fill_placeholders(text: str, published: date) -> str:
     """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
 
     def fill(found: re.Match[str]) -> str:
         said = found[1]
         if said.startswith("#"):
-            return number_of(said[1:])
+            return get_story_number(said[1:])
         if said.startswith("周"):
-            day = coming(said, published)
+            day = compute_next_weekday(said, published)
             return f"{day.month}月{day.day}日星期{said[-1]}"
         last = published - timedelta(days=1)
         return f"{last - timedelta(days=int(said) - 1)} 到 {last}"
 
-    lines = (FILL.sub(fill, line) for line in text.strip().splitlines())
+    lines = (PLACEHOLDER.sub(fill, line) for line in text.strip().splitlines())
     return "\n".join(line for line in lines if not line.endswith("】"))
 
 
-class Written:
+class ArticleSeeder:
     """The seeder of one demo article, from draft to publication."""
 
-    def __init__(self, stage: Stage, raw: dict[str, Any], turn: int) -> None:
+    def __init__(self, stage: DemoContext, raw: dict[str, Any], turn: int) -> None:
         self.stage, self.raw = stage, raw
-        self.day = day_of(stage.today, raw["day"])
+        self.day = get_demo_date(stage.today, raw["day"])
         code = raw["community"]
         if code:
             self.place, self.writer = stage.ground.communities[code], stage.cast.get_worker(code, turn)
@@ -81,11 +81,17 @@ class Written:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
         raw = {**self.raw, **changed}
         until = raw.get("until")
-        last = coming(until, self.day) if isinstance(until, str) else day_of(self.stage.today, until) if until else None
+        last = (
+            compute_next_weekday(until, self.day)
+            if isinstance(until, str)
+            else get_demo_date(self.stage.today, until)
+            if until
+            else None
+        )
         known = reading.build_markup_vocabulary(self.place.path)
         names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
         return ArticleContent(
-            blocks=notation.parse_article_markup(filled(raw["text"], self.day), known),
+            blocks=notation.parse_article_markup(fill_placeholders(raw["text"], self.day), known),
             kind=raw.get("kind", "story"),
             byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
             until=last,
@@ -95,7 +101,7 @@ class Written:
     @property
     def person(self) -> Person | None:
         """The resident who is recognisable in the article's last photo and consented to it, if any."""
-        story = next((one for one in stories.load() if one.key == self.raw.get("shown")), None)
+        story = next((one for one in stories.load_stories() if one.key == self.raw.get("shown")), None)
         return self.stage.get_speaker(story.first) if story else None
 
     def _add_photos(self, article: Article, now: datetime) -> None:
@@ -104,7 +110,9 @@ class Written:
             taken = PhotoDetails(caption, self.writer.name)
             if person and caption == captions[-1]:
                 taken = replace(taken, people=Photo.People.AGREED, shown=[person])
-            photos.add_article_photo(uuid=article.uuid, data=photo(caption), taken=taken, by=self.writer, now=now)
+            photos.add_article_photo(
+                uuid=article.uuid, data=get_demo_photo(caption), taken=taken, by=self.writer, now=now
+            )
 
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
@@ -118,7 +126,7 @@ class Written:
         self.stage.done += 2
         if step == "review":
             return
-        now = start_of_day(self.day) + LOOKED_AT
+        now = start_of_day(self.day) + REVIEWED_AT
         yield now
         self.stage.done += 1
         if step == "draft":
@@ -145,8 +153,8 @@ class Written:
             withdraw_consent(person=self.person, purpose=Purpose.PHOTO, by=self.writer, now=now)
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
+def seed_articles(stage: DemoContext, communities: set[str]) -> Iterator[Iterator[datetime]]:
     """Yield one timeline for each article of the given communities and of the sub-district."""
-    for turn, raw in enumerate(load()):
+    for turn, raw in enumerate(load_articles()):
         if not raw["community"] or raw["community"] in communities:
-            yield Written(stage, raw, turn).seed_article()
+            yield ArticleSeeder(stage, raw, turn).seed_article()

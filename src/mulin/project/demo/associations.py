@@ -24,15 +24,15 @@ from mulin.core.records import money
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.project.demo import stories
-from mulin.project.demo.schedule import YEAR, day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import YEAR, get_demo_date
+from mulin.project.demo.telling import DemoContext
 
-Play = Iterator[datetime]
-REGISTERED, ASLEEP, CHOIR = "百果助老协会", "采茶戏班", "桂花合唱团"
+Timeline = Iterator[datetime]
+REGISTERED, DORMANT, CHOIR = "百果助老协会", "采茶戏班", "桂花合唱团"
 CREDIT_CODE = "51000000MJ0000001" + filing.compute_credit_check_character(
     "51000000MJ0000001"
 )  # of a region that does not exist
-IDEAS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}  # and how many have joined
+UNFILED_MEMBER_COUNTS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}  # and how many have joined
 SPENT = {
     CHOIR: ("歌本三十册", 360_00),
     "桂花书画社": ("红纸和墨汁", 285_50),
@@ -41,15 +41,15 @@ SPENT = {
     "银杏送餐队": ("保温箱四只", 472_00),
     REGISTERED: ("急救培训的讲课费", 800_00),
 }
-TEN = timedelta(hours=10)
+TEN_AM = timedelta(hours=10)
 
 
 @cache
-def _file() -> dict[str, Any]:
-    return stories.read(Path(__file__).with_suffix(".toml"))
+def _load_association_data() -> dict[str, Any]:
+    return stories.read_toml_file(Path(__file__).with_suffix(".toml"))
 
 
-def _grown(stage: Stage) -> dict[str, list[Person]]:
+def _group_adults_by_community(stage: DemoContext) -> dict[str, list[Person]]:
     """Return residents aged 31 to 79 by community code, and all of them under the empty code."""
     found: dict[str, list[Person]] = {"": []}
     for (home, _name), person in stage.people.items():
@@ -59,20 +59,20 @@ def _grown(stage: Stage) -> dict[str, list[Person]]:
     return found
 
 
-def arrange(stage: Stage, communities: set[str], now: datetime) -> None:
+def seed_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
     """Create the associations with backdated filings; those with too few members stay unfiled."""
     with write_to_register(by=SYSTEM, now=now):
-        _enter(stage, communities, now)
+        _create_associations(stage, communities, now)
 
 
-def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
-    grown, office = _grown(stage), stage.cast.get_office_member(2)
+def _create_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
+    grown, office = _group_adults_by_community(stage), stage.cast.get_office_member(2)
     for kind in Association.Kind.values:
-        for code, name, purpose, meets, *field in _file()[kind]:
+        for code, name, purpose, meets, *field in _load_association_data()[kind]:
             if code and code not in communities:
                 continue
             chance = random.Random(name)  # noqa: S311
-            size = IDEAS.get(name) or (56 if name == REGISTERED else chance.randint(10, 18))
+            size = UNFILED_MEMBER_COUNTS.get(name) or (56 if name == REGISTERED else chance.randint(10, 18))
             members = chance.sample(grown[code], min(size, len(grown[code])))
             if name == CHOIR:  # led by the resident whose card the demo offers
                 cards = {viewer.person for (home, _name), viewer in stage.cards.items() if home == code}
@@ -90,7 +90,7 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
             )
             step = filing.REGISTERED if name == REGISTERED else filing.FILED
             terms = filing.DEFAULT_REQUIREMENTS[step]
-            if name not in IDEAS and len(members) >= terms.members:
+            if name not in UNFILED_MEMBER_COUNTS and len(members) >= terms.members:
                 associations.record_association_filing(
                     number=row.number, step=step, papers=terms.papers, fen=terms.fen, code=CREDIT_CODE,
                     on=to_local_date(now) - timedelta(days=chance.randint(60, 2500)), by=office, now=now,
@@ -98,15 +98,15 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
             stage.done += 2
 
 
-def _year(stage: Stage) -> Play:
+def _seed_association_events(stage: DemoContext) -> Timeline:
     """Seed grants and purchases, one suspended association, one filing request and this year's accounts."""
     office = stage.cast.get_office_member(2)
     rows = {
         row.group.name: row
-        for row in queries.get_association_queryset().filter(group__name__in=[*SPENT, ASLEEP, *IDEAS])
+        for row in queries.get_association_queryset().filter(group__name__in=[*SPENT, DORMANT, *UNFILED_MEMBER_COUNTS])
     }
     spending = [(rows[name], *bought) for name, bought in SPENT.items() if name in rows]
-    yield (now := start_of_day(day_of(stage.today, 120)) + TEN)
+    yield (now := start_of_day(get_demo_date(stage.today, 120)) + TEN_AM)
     day = to_local_date(now)
     sums = [
         (row.thread, money.MoneyLineInput("grant", 1000_00, day, True, "街道的社团扶持金"))
@@ -114,17 +114,17 @@ def _year(stage: Stage) -> Play:
     ]
     sums += [(row.thread, money.MoneyLineInput("goods", fen, day, False, what)) for row, what, fen in spending]
     money.record_money_for_threads(sums, by=office, now=now)
-    yield (now := start_of_day(day_of(stage.today, 280)) + TEN)
-    if ASLEEP in rows and rows[ASLEEP].state == filing.FILED:
+    yield (now := start_of_day(get_demo_date(stage.today, 280)) + TEN_AM)
+    if DORMANT in rows and rows[DORMANT].state == filing.FILED:
         why = "拉琴的师傅去外地带孙子了，开春再排。"
         associations.suspend_or_close_association(
-            number=rows[ASLEEP].number, why=why, for_good=False, by=office, now=now
+            number=rows[DORMANT].number, why=why, for_good=False, by=office, now=now
         )
-    yield (now := start_of_day(day_of(stage.today, YEAR - 1)) + timedelta(hours=16))
+    yield (now := start_of_day(get_demo_date(stage.today, YEAR - 1)) + timedelta(hours=16))
     with write_to_register(by=office, now=now):
         for row, _what, _fen in spending:
             associations.post_annual_account(number=row.number, year=to_local_date(now).year, by=office, now=now)
-    for name in IDEAS.keys() & rows.keys():
+    for name in UNFILED_MEMBER_COUNTS.keys() & rows.keys():
         if queries.list_current_memberships(rows[name]).count() >= filing.DEFAULT_REQUIREMENTS[filing.FILED].members:
             associations.request_association_filing(
                 number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now
@@ -132,7 +132,7 @@ def _year(stage: Stage) -> Play:
     stage.done += len(spending) + 3
 
 
-def _practice(stage: Stage) -> Play:
+def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     """Seed eight past and four future Tuesday choir rehearsals, so that the choir's report has data."""
     if (row := queries.get_association_queryset().filter(group__name=CHOIR).first()) is None:
         return
@@ -153,7 +153,7 @@ def _practice(stage: Stage) -> Play:
     stage.done += 9
 
 
-def _january(stage: Stage) -> Play:
+def _seed_annual_accounts(stage: DemoContext) -> Timeline:
     """Publish last year's accounts on 1 January for every association that must publish them."""
     year = stage.today.year
     yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
@@ -163,10 +163,10 @@ def _january(stage: Stage) -> Play:
         stage.done += 1
 
 
-def _lessons(stage: Stage) -> Play:
+def _seed_lessons(stage: DemoContext) -> Timeline:
     writer = stage.cast.get_office_member(1)
-    for raw in sorted(_file()["lesson"], key=lambda one: one["day"]):
-        yield (now := start_of_day(day_of(stage.today, raw["day"])) + TEN)
+    for raw in sorted(_load_association_data()["lesson"], key=lambda one: one["day"]):
+        yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
         course = (
             Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last() if "course" in raw else None
         )
@@ -178,10 +178,10 @@ def _lessons(stage: Stage) -> Play:
         stage.done += 3
 
 
-def _praise(stage: Stage, raw: dict[str, Any]) -> Play:
+def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     code = raw["community"]
-    worker, (speaker, *_others, person) = stage.cast.get_worker(code, 0), _grown(stage)[code]
-    yield (now := start_of_day(day_of(stage.today, raw["day"])) + TEN)
+    worker, (speaker, *_others, person) = stage.cast.get_worker(code, 0), _group_adults_by_community(stage)[code]
+    yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
     slip = intake.record_voice(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,
         speaker=intake.Speaker(person=speaker), by=worker, now=now,
@@ -196,7 +196,16 @@ def _praise(stage: Stage, raw: dict[str, Any]) -> Play:
     stage.done += 6
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[Play]:
+def seed_association_year(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:
     """Yield the timelines of association events, rehearsals, accounts, lessons and praise articles."""
-    yield from (_year(stage), _practice(stage), _january(stage), _lessons(stage))
-    yield from (_praise(stage, raw) for raw in _file()["praise"] if raw["community"] in communities)
+    yield from (
+        _seed_association_events(stage),
+        _seed_choir_rehearsals(stage),
+        _seed_annual_accounts(stage),
+        _seed_lessons(stage),
+    )
+    yield from (
+        _seed_praise_article(stage, raw)
+        for raw in _load_association_data()["praise"]
+        if raw["community"] in communities
+    )

@@ -26,9 +26,9 @@ from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
-from mulin.project.demo.names import MEN, Names
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.names import MEN, NameGenerator
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
 DATA = Path(__file__).with_suffix(".toml")
 KEEPERS, KEEPER_PIN = "ZW:readers", "583920"
@@ -36,17 +36,17 @@ OPENED, NEW, PAST, OUT = 6, 24, 490, 30
 DAY = timedelta(days=1)
 
 
-def _out(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
+def _build_open_loan(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
     """Build an unsaved open loan for bulk insertion; five hundred single actions would be too slow."""
     loan = waiting.build_loan_request(copy.item, person, copy.station, at)
     loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.OUT, copy, at, due
     return loan
 
 
-class Lending:
+class LendingSeeder:
     """The seeder of the demo's lending stations, stock and loans."""
 
-    def __init__(self, stage: Stage) -> None:
+    def __init__(self, stage: DemoContext) -> None:
         self.stage, self.chance = stage, random.Random("borrowing")  # noqa: S311
         self.data: dict[str, Any] = tomllib.loads(DATA.read_text(encoding="utf-8"))
         self.stations: dict[str, Station] = {}
@@ -98,7 +98,7 @@ class Lending:
 
     def build_book_lines(self) -> list[NewCopy]:
         """Build shuffled catalogue lines for six hundred titles, with two copies of every tenth."""
-        names, lines = Names(self.chance), []
+        names, lines = NameGenerator(self.chance), []
         homes = [self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)]
         for number, subjects, titles in self.data["shelves"]:
             made = [title.format(subject) for subject in subjects.split() for title in titles.split()]
@@ -135,7 +135,7 @@ class Lending:
             person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(across))
             out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
-            loan = _out(copy, person, out, to_local_date(back))
+            loan = _build_open_loan(copy, person, out, to_local_date(back))
             loan.state, loan.closed_at, loan.person = Loan.State.BACK, back, person if now - back < DAYS * DAY else None
             if not copy.item.is_book:
                 loan.starts_at, loan.ends_at = out, end_of_day(loan.due_on)
@@ -154,7 +154,9 @@ class Lending:
             person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
             at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
             last = usual.compute_last_day(to_local_date(at))
-            rows.append(_out(copy, person, at, open_days.find_next_open_day(copy.station.facility, last) or last))
+            rows.append(
+                _build_open_loan(copy, person, at, open_days.find_next_open_day(copy.station.facility, last) or last)
+            )
         Loan.objects.bulk_create(rows)
         village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
         for copy, person, to_door in ((books[0], hers, False), (village, self.pick_adult("ZW"), True)):
@@ -213,12 +215,12 @@ class Lending:
         self.stage.done += OUT + len(self.data["skills"]) + 10
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
+def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Seed lending from the first week of the demo year, unless community GH or ZW is left out."""
     if not {"GH", "ZW"} <= communities:
         return
-    town = Lending(stage)
-    yield (now := start_of_day(day_of(stage.today, OPENED)) + timedelta(hours=9))
+    town = LendingSeeder(stage)
+    yield (now := start_of_day(get_demo_date(stage.today, OPENED)) + timedelta(hours=9))
     town.open_stations(now)
     books = town.build_book_lines()
     _items, copies = cataloguing.add_copies(lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now)

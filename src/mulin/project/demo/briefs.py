@@ -11,10 +11,10 @@ from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.demo.cast import DEPUTY
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
-MOST = 8
+MAX_MATTERS = 8
 LIGHTS = BriefText(
     "老旧小区的公共设施，请列入明年的改造",
     "区住房和建设局",
@@ -31,14 +31,14 @@ ABOUT = {LIGHTS: "shared", STREETS: "parking"}  # what each rests on: the matter
 ANSWER = "来件收到。其中三个小区已经列入明年的改造计划，四月前公布方案，请街道组织居民看图纸；其余的排在后年。"
 
 
-def _at(stage: Stage, day: int, minutes: int) -> datetime:
-    return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
+def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
 
 
-def _published(stage: Stage, asking: BriefText, by: Viewer, now: datetime) -> str:
+def _publish_brief(stage: DemoContext, asking: BriefText, by: Viewer, now: datetime) -> str:
     """Publish a brief citing a category's most reported matters; return its number, or "" if none exist."""
     chosen = Matter.objects.filter(category=ABOUT[asking]).order_by("-voice_count", "thread__number")
-    matters = list(chosen.values_list("thread__number", flat=True)[:MOST])
+    matters = list(chosen.values_list("thread__number", flat=True)[:MAX_MATTERS])
     if not matters:
         return ""
     number = brief.create_brief(asking=asking, place=stage.ground.street, by=by, now=now).thread.number
@@ -48,17 +48,17 @@ def _published(stage: Stage, asking: BriefText, by: Viewer, now: datetime) -> st
     return number
 
 
-def live(stage: Stage) -> Iterator[datetime]:
+def seed_briefs(stage: DemoContext) -> Iterator[datetime]:
     """Seed the deputy's brief, its answer four weeks later, and the office's recent brief."""
     deputy = stage.cast.viewers[DEPUTY]
-    now = _at(stage, 290, 600)
+    now = _get_demo_datetime(stage, 290, 600)
     yield now
-    number = _published(stage, LIGHTS, deputy, now)
+    number = _publish_brief(stage, LIGHTS, deputy, now)
     if number:
-        now = _at(stage, 318, 640)
+        now = _get_demo_datetime(stage, 318, 640)
         yield now
         brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.done += 1
-    now = _at(stage, 355, 630)
+    now = _get_demo_datetime(stage, 355, 630)
     yield now
-    _published(stage, STREETS, stage.cast.get_office_member(0), now)
+    _publish_brief(stage, STREETS, stage.cast.get_office_member(0), now)

@@ -19,7 +19,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Once
-from mulin.project.collecting import seldom_collecting
+from mulin.project.collecting import reduce_garbage_collection as seldom_collecting
 from mulin.project.demo import (
     articles,
     cast,
@@ -36,11 +36,11 @@ from mulin.project.demo import (
     ways,
     year,
 )
-from mulin.project.demo.chance import repeatable
-from mulin.project.demo.telling import Stage
-from mulin.project.ready import load_libraries
+from mulin.project.demo.chance import use_seeded_urandom
+from mulin.project.demo.telling import DemoContext
+from mulin.project.ready import preload_slow_libraries
 
-MARK = "demo:built"
+BUILT_KEY = "demo:built"
 SEED, RESIDENTS = 1, 5000
 TABLES = Path(__file__).with_name("tables.sql")
 
@@ -52,7 +52,7 @@ class DemoIsWrong(RuntimeError):  # noqa: N818 - named by what it is
 
 
 @dataclass(frozen=True)
-class Options:
+class DemoOptions:
     """The options of a demo build: `communities` limits the stories (for tests), `verify` runs all checks."""
 
     today: date
@@ -63,7 +63,7 @@ class Options:
 
 
 @dataclass(frozen=True)
-class Built:
+class DemoInfo:
     """The date, seed and size of the demo that a database holds."""
 
     today: date
@@ -77,21 +77,21 @@ class Built:
         return json.dumps([self.today.isoformat(), self.seed, self.residents, self.actions])
 
 
-def standing() -> Built | None:
+def find_installed_demo() -> DemoInfo | None:
     """Return the details of the demo in the database, or None if there is none or it has no tables."""
-    return found() if _has_tables() else None
+    return find_demo_info() if _has_tables() else None
 
 
-def found() -> Built | None:
+def find_demo_info() -> DemoInfo | None:
     """Return the details of the demo in an already migrated database, or None."""
-    text = Once.objects.filter(key=MARK).values_list("result", flat=True).first()
+    text = Once.objects.filter(key=BUILT_KEY).values_list("result", flat=True).first()
     if not text:
         return None
     day, *numbers = json.loads(text)
-    return Built(date.fromisoformat(day), *numbers)
+    return DemoInfo(date.fromisoformat(day), *numbers)
 
 
-def is_empty() -> bool:
+def is_database_empty() -> bool:
     """Return whether the database has no tables or no places, so that a demo can be built in it."""
     return not _has_tables() or not Place.objects.exists()
 
@@ -101,26 +101,26 @@ def _has_tables() -> bool:
     return "places_place" in connection.introspection.table_names()
 
 
-def _quiet(_what: str, _hundredths: int) -> None:
+def _ignore_progress(_what: str, _hundredths: int) -> None:
     """Discard a progress report."""
 
 
-def told(options: Options) -> list[stories.Story]:
+def list_selected_stories(options: DemoOptions) -> list[stories.Story]:
     """Return the stories to seed, limited to the communities chosen in the options."""
-    both = (*stories.load(), *year.running(), *routine.load())
+    both = (*stories.load_stories(), *year.load_running_stories(), *routine.load_routine_stories())
     chosen = options.communities
     return [story for story in both if chosen is None or story.first.community in chosen]
 
 
-def photos(options: Options) -> Iterator[tuple[str, str]]:
+def list_needed_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
     """Yield the caption and salt of every photo that the demo's stories and articles need."""
-    for story in told(options):
+    for story in list_selected_stories(options):
         yield from ((step.text("photo"), story.key) for step in story.steps if step.text("photo"))
-    for raw in articles.load():
+    for raw in articles.load_articles():
         yield from ((caption, "") for caption in raw.get("photos", ()))
 
 
-def fill(options: Options, *, progress: Progress = _quiet) -> Built:
+def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
     """Seed the whole demo into a migrated, empty database.
 
     Raises
@@ -129,41 +129,41 @@ def fill(options: Options, *, progress: Progress = _quiet) -> Built:
         The register, or something else, does not verify.
 
     """
-    start = year.beginning(options.today)
-    chosen = told(options)
-    load_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
-    with repeatable(f"{options.seed} {options.today} {options.residents}"):
+    start = year.compute_setup_time(options.today)
+    chosen = list_selected_stories(options)
+    preload_slow_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
+    with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
         progress("地方和居民 · places and people", 1)
-        town = layout.draw(options.seed)
-        ground = neighbourhood.insert(town)
-        ways.insert(ground, now=start)
-        households = people.plan(
+        town = layout.generate_town_layout(options.seed)
+        ground = neighbourhood.create_demo_places(town)
+        ways.seed_network_and_facilities(ground, now=start)
+        households = people.generate_households(
             town,
-            list(stories.speakers(chosen)),
+            list(stories.list_named_voices(chosen)),
             residents=options.residents,
             seed=options.seed,
             year=options.today.year,
-            visited=diaries.doors(),
+            visited=diaries.list_visited_doors(),
         )
-        known = people.insert(ground, households, now=start)
+        known = people.create_demo_residents(ground, households, now=start)
         progress("单位和登录 · units and logins", 8)
-        groups = units.found(ground, start)
-        stage = Stage(ground, known, cast.hire(ground, groups, now=start), options.today)
+        groups = units.create_demo_units(ground, start)
+        stage = DemoContext(ground, known, cast.create_demo_staff(ground, groups, now=start), options.today)
         stage.done += 2 * len(stage.cast.viewers)
-        stage.done += units.divide(ground, groups, by=stage.cast.get_office_member(0), now=start)
+        stage.done += units.seed_category_routes(ground, groups, by=stage.cast.get_office_member(0), now=start)
         length = timedelta(days=366)
 
         def nightly(night: datetime) -> None:
             progress(f"{night:%Y-%m}", 12 + int(80 * ((night - start) / length)))
 
-        year.live(stage, chosen, progress=nightly)
-        built = Built(options.today, options.seed, sum(len(home) for home in households), stage.done)
+        year.seed_demo_year(stage, chosen, progress=nightly)
+        built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
         now = start_of_day(options.today) + year.MORNING
-        particulars.insert(stage, seed=options.seed, now=now)
+        particulars.seed_resident_details(stage, seed=options.seed, now=now)
         grids.add_grids_and_lists(stage, now)
-        sheets.arrange(stage, now)
-        idempotency.claim_form_token(MARK, now=now)
-        idempotency.store_form_token_result(MARK, built.text)
+        sheets.seed_form_templates(stage, now)
+        idempotency.claim_form_token(BUILT_KEY, now=now)
+        idempotency.store_form_token_result(BUILT_KEY, built.text)
     if options.verify:
         progress("核对台账 · verifying", 94)
         if wrong := list(checks.run_integrity_checks()):
@@ -173,7 +173,7 @@ def fill(options: Options, *, progress: Progress = _quiet) -> Built:
 
 
 @contextmanager
-def scratch(target: Path, files: Path) -> Iterator[None]:
+def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
     """Point the default database and the media folder at scratch copies that replace the targets on success.
 
     Writes are not synced to disk meanwhile: after a crash the scratch file is simply discarded.
@@ -181,7 +181,7 @@ def scratch(target: Path, files: Path) -> Iterator[None]:
     entry: dict[str, Any] = connections["default"].settings_dict
     plain, media = dict(entry), settings.MEDIA_ROOT
     part, part_files = target.with_suffix(".building"), files.with_name(files.name + ".building")
-    _forget(part, part_files)
+    _delete_database_and_media(part, part_files)
     connections.close_all()
     entry["NAME"] = part
     entry["OPTIONS"] = {
@@ -194,7 +194,7 @@ def scratch(target: Path, files: Path) -> Iterator[None]:
     try:
         yield
         connections.close_all()
-        _forget(target, files)
+        _delete_database_and_media(target, files)
         part.replace(target)
         part_files.mkdir(exist_ok=True)
         part_files.replace(files)
@@ -203,10 +203,10 @@ def scratch(target: Path, files: Path) -> Iterator[None]:
         entry.clear()
         entry.update(plain)
         settings.MEDIA_ROOT = media
-        _forget(part, part_files)
+        _delete_database_and_media(part, part_files)
 
 
-def _forget(database: Path, files: Path) -> None:
+def _delete_database_and_media(database: Path, files: Path) -> None:
     for ending in ("", "-wal", "-shm", "-journal"):
         database.with_name(database.name + ending).unlink(missing_ok=True)
     for file in sorted(files.rglob("*"), reverse=True) if files.is_dir() else ():
@@ -216,7 +216,7 @@ def _forget(database: Path, files: Path) -> None:
 
 
 @contextmanager
-def unswept() -> Iterator[None]:
+def reduce_garbage_collection() -> Iterator[None]:
     """Run the garbage collector rarely, as each pass rescans the long-lived objects of a demo build."""
     gc.freeze()
     try:
@@ -226,23 +226,23 @@ def unswept() -> Iterator[None]:
         gc.unfreeze()
 
 
-def make_tables() -> None:
+def migrate_database() -> None:
     """Migrate the database, starting a new SQLite file from a schema dump, which saves over a minute."""
     if connection.vendor == "sqlite" and not connection.introspection.table_names():
         connection.connection.executescript(TABLES.read_text(encoding="utf-8"))
     call_command("migrate", verbosity=0, interactive=False)
 
 
-@unswept()
-def build(options: Options, *, progress: Progress = _quiet) -> Built:
+@reduce_garbage_collection()
+def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
     """Build the demo from nothing: in a scratch file on SQLite, otherwise directly in the empty database."""
     if connection.vendor == "sqlite":
         target, files = Path(str(connection.settings_dict["NAME"])), Path(settings.MEDIA_ROOT)
         target.parent.mkdir(parents=True, exist_ok=True)
-        with scratch(target, files):
-            make_tables()
-            return fill(options, progress=progress)
-    make_tables()
-    if not is_empty():
+        with use_scratch_database(target, files):
+            migrate_database()
+            return seed_database(options, progress=progress)
+    migrate_database()
+    if not is_database_empty():
         raise DemoIsWrong("数据库里已经有东西，演示不往里面写。 The database is not empty.")
-    return fill(options, progress=progress)
+    return seed_database(options, progress=progress)

@@ -14,7 +14,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
-from mulin.project.demo.neighbourhood import Ground
+from mulin.project.demo.neighbourhood import DemoPlaces
 from mulin.project.demo.units import OFFICE
 
 PASSWORD = "baiguo-demo"  # noqa: S105 - printed in the terminal; the demo holds nothing but inventions
@@ -37,13 +37,13 @@ UNIT_NAMES = {
 }  # fmt: skip
 
 
-def unit_username(key: str) -> str:
+def format_unit_username(key: str) -> str:
     """Return a unit's username: `gh-property` for `GH:property`, `police` for `street:police`."""
     place, _, what = key.partition(":")
     return what if place == "street" else f"{place.lower()}-{what}"
 
 
-def name_of(key: str) -> str:
+def get_representative_name(key: str) -> str:
     """Return the name of the person who represents a unit or committee, given a key such as `GH:property`."""
     place, _, what = key.partition(":")
     if what == "committee":
@@ -52,7 +52,7 @@ def name_of(key: str) -> str:
 
 
 @dataclass
-class Cast:
+class DemoStaff:
     """The demo's staff as `Viewer` objects by username, and their groups by key."""
 
     viewers: dict[str, Viewer] = field(default_factory=dict)
@@ -84,12 +84,12 @@ class Cast:
             return self.get_worker(group.key.partition(":")[0], turn)
         if group.kind == GroupKind.OFFICE:
             return self.get_office_member(turn)
-        return self.viewers[unit_username(group.key)]
+        return self.viewers[format_unit_username(group.key)]
 
 
-def hire(ground: Ground, groups: dict[str, Group], *, now: datetime) -> Cast:
+def create_demo_staff(ground: DemoPlaces, groups: dict[str, Group], *, now: datetime) -> DemoStaff:
     """Create all demo staff and unit logins with their roles and one shared password."""
-    cast = Cast(groups=groups)
+    cast = DemoStaff(groups=groups)
     street = ground.street
 
     def open_staff(username: str, name: str, role: str, place: Place) -> None:
@@ -111,8 +111,8 @@ def hire(ground: Ground, groups: dict[str, Group], *, now: datetime) -> Cast:
     for key, group in groups.items():
         if key == OFFICE or group.kind == GroupKind.COMMITTEE:
             continue
-        name = name_of(key)
-        username = unit_username(key)
+        name = get_representative_name(key)
+        username = format_unit_username(key)
         login = create_unit_login(username=username, display_name=name, group=group, by=cast.viewers[STEWARD], now=now)
         cast.viewers[username] = build_login_viewer(login, today=to_local_date(now))
     # The password is hashed once and shared by every staff and unit login.

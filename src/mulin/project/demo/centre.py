@@ -16,16 +16,24 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import SignInLine
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day, to_local_date
-from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage, number_of
+from mulin.project.demo.gathering import (
+    NEXT_MORNING,
+    NOTICE_LOCATION,
+    MeetingSeeder,
+    get_demo_evening,
+    sample_adult_residents,
+)
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext, get_story_number
 from mulin.project.demo.units import OFFICE
 
 STORY, XZ = "stamp-journey", "XZ"
 TALK, COUNCIL, POSTED, IN_FORCE, APPROVED = 41, 150, 151, 158, 221  # days of the year
 MEMBERS, CAME = 24, 21
-SAID = "我是社区的老党员，替楼下的人说一句：安置小区的人办一张证明，要先回老村盖章，再回来盖章，两头跑，鞋都跑破了。"
-TALKED = (
+OPENING_REMARK = (
+    "我是社区的老党员，替楼下的人说一句：安置小区的人办一张证明，要先回老村盖章，再回来盖章，两头跑，鞋都跑破了。"
+)
+TALK_SPEECHES = (
     ("for", "五个村的人住进一个小区，章还留在五个村。"),
     ("ask", "问谁能定这件事，在座的没有一个能定，那就今晚写下来，明天送上去。"),
 )
@@ -35,31 +43,31 @@ DEBATE = (
     ("against", "旧灯具厂的房子要加固，先问清楚钱从哪里来。"),
     ("for", "办事处主任当场答：立项材料七十天内报上去，报没报，贴在门口。"),
 )
-WHAT, DAYS = "报齐服务中心的立项材料，批没批、缺什么，都贴在社区门口", 70
+DUTY_TEXT, DAYS = "报齐服务中心的立项材料，批没批、缺什么，都贴在社区门口", 70
 
 
-def live(stage: Stage) -> Iterator[datetime]:
+def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:
     """Seed the talk, the council decision and the follow-up duty of the community centre story."""
-    yield from _talk(stage)
-    council = Gathering(stage, XZ, evening(stage, COUNCIL))
-    yield from _decided(stage, council)
+    yield from _seed_members_talk(stage)
+    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, COUNCIL))
+    yield from _seed_council_decision(stage, council)
 
 
-def _talk(stage: Stage) -> Iterator[datetime]:
-    talk = Gathering(stage, XZ, evening(stage, TALK))
-    members = neighbours(stage, XZ, 14, "members talk")
+def _seed_members_talk(stage: DemoContext) -> Iterator[datetime]:
+    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK))
+    members = sample_adult_residents(stage, XZ, 14, "members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
     talk.create_meeting("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
     with talk.batch_writes(now):
-        talk.add_agenda_items([number_of(STORY)], "hear", now)
+        talk.add_agenda_items([get_story_number(STORY)], "hear", now)
         talk.announce_meeting("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
     yield (now := talk.begins - timedelta(minutes=6))
     seats = talk.enter_sign_in_sheet([SignInLine(person=person, capacity="party") for person in members], now)
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
-    room.record_remark(number=talk.number, words=SAID, item=1, seat=seats[0], by=talk.by, now=now)
-    for seat, (side, gist) in zip(seats[1:], TALKED, strict=False):
+    room.record_remark(number=talk.number, words=OPENING_REMARK, item=1, seat=seats[0], by=talk.by, now=now)
+    for seat, (side, gist) in zip(seats[1:], TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=5))
         talk.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=15))
@@ -71,15 +79,15 @@ def _talk(stage: Stage) -> Iterator[datetime]:
     stage.done += 1
 
 
-def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
+def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterator[datetime]:
     """Seed the council that all sub-district leaders attend by invitation, and its resolution and duty."""
     by = council.by
-    members = neighbours(stage, XZ, MEMBERS, "members council")
+    members = sample_adult_residents(stage, XZ, MEMBERS, "members council")
     yield (now := council.begins - timedelta(days=5))
     council.create_meeting("party_council", "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
     number = council.number
     with council.batch_writes(now):
-        council.add_agenda_items([number_of(STORY)], "decide", now)
+        council.add_agenda_items([get_story_number(STORY)], "decide", now)
         council.add_to_roll(members, "party", now)
         leaders = list(list_office_holders(stage.cast.groups[OFFICE], to_local_date(now)))
         asked = [meetings.invite_to_meeting(number=number, office=office, by=by, now=now) for office in leaders]
@@ -113,16 +121,16 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
     stage.done += 2 * len(leaders) + 5
-    yield (now := start_of_day(day_of(stage.today, POSTED)) + timedelta(hours=10))
+    yield (now := start_of_day(get_demo_date(stage.today, POSTED)) + timedelta(hours=10))
     resolved = room.create_resolution(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number
-    due = day_of(stage.today, IN_FORCE + DAYS)
-    room.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=WHAT, due=due, by=by, now=now)
-    room.post_resolution(number=resolution, where=WALL, by=by, now=now)
+    due = get_demo_date(stage.today, IN_FORCE + DAYS)
+    room.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now)
+    room.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
-    yield (now := start_of_day(day_of(stage.today, IN_FORCE)) + timedelta(hours=10))
+    yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE)) + timedelta(hours=10))
     room.put_resolution_in_force(number=resolution, by=by, now=now)
-    yield (now := start_of_day(day_of(stage.today, APPROVED)) + timedelta(hours=15))
+    yield (now := start_of_day(get_demo_date(stage.today, APPROVED)) + timedelta(hours=15))
     duty = resolved.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
     room.record_duty_done(number=resolution, duty=duty, text=text, by=by, now=now)

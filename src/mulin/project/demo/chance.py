@@ -1,7 +1,7 @@
 """Seeded randomness that makes a demo build reproducible.
 
 The actions draw UUIDs, keys and secrets from the operating system, as they must. For the demo alone, and
-only inside `repeatable`, that source is replaced, so that the same seed and day give the same register
+only inside `use_seeded_urandom`, that source is replaced, so that the same seed and day give the same register
 down to the last hash.
 """
 
@@ -13,14 +13,14 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import cast
 
-Source = Callable[[int], bytes]
+ByteSource = Callable[[int], bytes]
 
 
 @contextmanager
-def repeatable(seed: int | str) -> Iterator[None]:
+def use_seeded_urandom(seed: int | str) -> Iterator[None]:
     """Replace `os.urandom` with a seeded generator; use only for invented data and in a single thread."""
     drawn = random.Random(f"mulin demo {seed}")  # noqa: S311 - repeatable on purpose
-    system = cast("dict[str, Source]", vars(random))
+    system = cast("dict[str, ByteSource]", vars(random))
     plain_os, plain_random = os.urandom, system["_urandom"]
     # The `random` module holds its own reference to os.urandom, which `secrets` uses, so both are replaced.
     os.urandom = system["_urandom"] = drawn.randbytes

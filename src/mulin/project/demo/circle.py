@@ -16,23 +16,23 @@ from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
 from mulin.core.records.days import start_of_day, to_local_date
-from mulin.project.demo.layout import inside_of, lat_e7, lon_e7
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.streets import north_gates
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.streets import list_north_gates
+from mulin.project.demo.telling import DemoContext
 
 DATA = Path(__file__).with_suffix(".toml")
 FIRST_WEEK, ASKED, NIGHT = 5, 352, "每天 5:30-22:00"
 ESTATE, ROOMS_ASKED = "XZ", 232  # where the centre of five thousand square metres comes, once it is approved
-MOST = ("canteen", "insurance", "clinic")  # what residents of the estate want most
+MOST_WANTED_ROOMS = ("canteen", "insurance", "clinic")  # what residents of the estate want most
 
 Act = Callable[..., object]  # takes `now`
 
 
-class Year:
+class FacilitySchedule:
     """The demo year's facility events, as actions scheduled by day."""
 
-    def __init__(self, stage: Stage, communities: set[str]) -> None:
+    def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage, self.town, self.communities = stage, stage.ground.town, communities
         self.days: list[tuple[int, Act]] = []
 
@@ -52,7 +52,7 @@ class Year:
             self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
         for raw in data["coming"]:
             office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
-            self.days.append((FIRST_WEEK, partial(_offer, raw, by=office, place=street)))
+            self.days.append((FIRST_WEEK, partial(_add_home_service, raw, by=office, place=street)))
         self.days.append((ASKED, self._seed_canteen_siting))
         self._schedule_action(ROOMS_ASKED, ESTATE, self._seed_centre_rooms)
         return sorted(self.days, key=lambda planned: planned[0])
@@ -69,11 +69,11 @@ class Year:
 
     def _schedule_gate_marks(self, code: str) -> None:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
-        for name, spot in north_gates(self.town.get_community_layout(code)):
+        for name, spot in list_north_gates(self.town.get_community_layout(code)):
             gate = partial(
                 marks.add_map_correction,
                 kind="gate",
-                points=[(lon_e7(spot), lat_e7(spot))],
+                points=[(compute_longitude_e7(spot), compute_latitude_e7(spot))],
                 place_path=path,
                 source="门卫说的，晚上也去看过",
                 name=f"{name}北门",
@@ -107,24 +107,29 @@ class Year:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
         office, estate = self.stage.cast.get_office_member(0), self.stage.ground.communities[ESTATE]
         wishes = tuple(
-            (code, FIRST if code in MOST else WANTED if number % 2 else MAY) for number, code in enumerate(ROOMS)
+            (code, FIRST if code in MOST_WANTED_ROOMS else WANTED if number % 2 else MAY)
+            for number, code in enumerate(ROOMS)
         )
-        spot = inside_of(self.town.get_community_layout(ESTATE).outline, 50, 50)
+        spot = interpolate_point(self.town.get_community_layout(ESTATE).outline, 50, 50)
         asked = RoomPlanQuestion(
-            5000, (lon_e7(spot), lat_e7(spot)), wishes, people=9600, source="香樟家园恳谈会上举手数的"
+            5000,
+            (compute_longitude_e7(spot), compute_latitude_e7(spot)),
+            wishes,
+            people=9600,
+            source="香樟家园恳谈会上举手数的",
         )
         number = siting.request_room_plan(asked=asked, place=estate, by=office, now=now).thread.number
         siting.compute_study(number=number, now=now)
         siting.publish_study(number=number, by=office, now=now)
 
     def _open_facility(self, raw: dict[str, Any], now: datetime) -> None:
-        spot = inside_of(self.town.get_community_layout(raw["community"]).outline, *raw["at"])
+        spot = interpolate_point(self.town.get_community_layout(raw["community"]).outline, *raw["at"])
         facts = FacilityDetails(
             need=raw["need"],
             name=raw["name"],
             place_path=self.stage.ground.communities[raw["community"]].path,
-            lat_e7=lat_e7(spot),
-            lon_e7=lon_e7(spot),
+            lat_e7=compute_latitude_e7(spot),
+            lon_e7=compute_longitude_e7(spot),
             source="开张那天去看过",
             name_en=raw["name_en"],
             phone=f"000-0000-{700 + raw['day']:04d}",
@@ -150,15 +155,15 @@ class Year:
         )
 
 
-def _offer(raw: dict[str, Any], now: datetime, **where: Any) -> None:
+def _add_home_service(raw: dict[str, Any], now: datetime, **where: Any) -> None:
     coming.add_home_service(source="打电话问过", now=now, **where, **raw)
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
+def seed_facility_events(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Run the scheduled facility events in order, one after another from 10:00 on their days."""
-    for minute, (day, act) in enumerate(Year(stage, communities).plan()):
+    for minute, (day, act) in enumerate(FacilitySchedule(stage, communities).plan()):
         # The running index is added as minutes, so events of the same day keep their order.
-        now = start_of_day(day_of(stage.today, day)) + timedelta(hours=10, minutes=minute)
+        now = start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=10, minutes=minute)
         yield now
         act(now=now)
         stage.done += 1

@@ -18,8 +18,8 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.days import ZONE
 from mulin.project.demo import stories
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage, form_key
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext, build_story_form_token
 
 WRITERS = ("GH", "YX")
 FOLDER = Path(__file__).parent / "everyday"
@@ -28,25 +28,25 @@ KLASS = "ordinary"
 Act = Callable[[datetime], object]
 
 
-def entries(community: str) -> list[dict[str, Any]]:
+def load_diary_entries(community: str) -> list[dict[str, Any]]:
     """Load the diary entries of a community's worker from TOML."""
-    return list(stories.read(FOLDER / f"diary_{community.lower()}.toml")["entry"])
+    return list(stories.read_toml_file(FOLDER / f"diary_{community.lower()}.toml")["entry"])
 
 
-def doors() -> dict[str, list[str]]:
+def list_visited_doors() -> dict[str, list[str]]:
     """Return the doors that the diary writers visit, by community code."""
-    return {community: [raw["door"] for raw in entries(community) if "door" in raw] for community in WRITERS}
+    return {community: [raw["door"] for raw in load_diary_entries(community) if "door" in raw] for community in WRITERS}
 
 
-def live(stage: Stage, communities: set[str]) -> list[Iterator[datetime]]:
+def seed_diaries(stage: DemoContext, communities: set[str]) -> list[Iterator[datetime]]:
     """Return one timeline for each diary of the given communities."""
-    return [Diary(stage, community).seed_entries() for community in WRITERS if community in communities]
+    return [DiarySeeder(stage, community).seed_entries() for community in WRITERS if community in communities]
 
 
-class Diary:
+class DiarySeeder:
     """The seeder of one worker's diary for the demo year."""
 
-    def __init__(self, stage: Stage, community: str) -> None:
+    def __init__(self, stage: DemoContext, community: str) -> None:
         self.stage, self.community = stage, community
         self.worker: Viewer = stage.cast.get_worker(community, 0)
         self.agenda: list[tuple[datetime, int, Act]] = []
@@ -54,7 +54,7 @@ class Diary:
 
     def seed_entries(self) -> Iterator[datetime]:
         """Write each diary entry and run its follow-up actions, in time order."""
-        for index, raw in enumerate(entries(self.community)):
+        for index, raw in enumerate(load_diary_entries(self.community)):
             self._schedule_action(
                 self._get_entry_datetime(raw, 0), lambda now, raw=raw, index=index: self._write_entry(raw, index, now)
             )  # type: ignore[misc]
@@ -71,7 +71,7 @@ class Diary:
 
     def _get_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
         """Return the time of a diary entry, or 17:40 the given number of days later."""
-        day = day_of(self.stage.today, raw["day"] + days)
+        day = get_demo_date(self.stage.today, raw["day"] + days)
         return datetime.combine(day, time(17, 40) if days else time.fromisoformat(raw["time"]), tzinfo=ZONE)
 
     def _write_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
@@ -127,7 +127,7 @@ class Diary:
             person=person,
             by=self.worker,
             now=now,
-            key=form_key(f"diary-{self.community}-{index}"),
+            key=build_story_form_token(f"diary-{self.community}-{index}"),
         )
         number = slip.voice.thread.number
         self.stage.done += 1
@@ -151,7 +151,7 @@ class Diary:
             by=self.worker,
             now=now,
             ask=company,
-            key=f"{form_key(number)}:open",
+            key=f"{build_story_form_token(number)}:open",
         )
         by = self.stage.cast.get_unit_responder(company, 0)
 

@@ -22,19 +22,19 @@ from mulin.core.places.models import Estate, Kind, Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import start_of_day
 from mulin.core.records.definitions import shift_month
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
 Door = SurveyAnswer.Door
 BETTER, SAME = "GH", "YX"
 RESETTLED = ("XS", "LP")
-OLD = ("宿舍", "新村", "弄", "巷", "老街")
+OLD_ESTATE_SUFFIXES = ("宿舍", "新村", "弄", "巷", "老街")
 DAYS = (2, 300)  # on which a survey is begun; the second is over before the last month that is kept
-FEWEST, ANSWERED, BURST = 600, 72, 40  # households that make a survey worth asking; of a hundred; forms
+MIN_HOUSEHOLDS, ANSWERED, BURST = 600, 72, 40  # households that make a survey worth asking; of a hundred; forms
 YES = (66, 52, 64, 60)  # of a hundred, question by question
 
 
-def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
+def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
     """Bulk-create a yearly survey's answers; a thousand single actions would be too slow for the demo."""
     chance, rows, answered = random.Random(f"yearly {turn}"), [], []  # noqa: S311
     # Zero in the first survey: only the second one contains the burst of hastily typed forms.
@@ -62,7 +62,7 @@ def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
                 stratum=stratum,
                 age=chance.choices(list_age_groups(18, 120), (22, 38, 26, 14))[0],
                 adults=chance.choice((1, 2, 2, 2, 3)),
-                values=canon.dumps(values | {"q5": [1 if new else 2], "q6": [1 if landless else 3]}),
+                values=canon.to_canonical_json(values | {"q5": [1 if new else 2], "q6": [1 if landless else 3]}),
                 proxy=door == Door.PHONE,
                 by="" if door == Door.WEB else stage.cast.get_worker(code, 0).ref,
                 at=at,
@@ -72,12 +72,12 @@ def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
     Invitation.objects.filter(pk__in=answered).update(outcome=Invitation.Outcome.ANSWERED)
 
 
-def asked(stage: Stage) -> Iterator[datetime]:
+def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
     """Seed both yearly surveys, unless the demo has too few households."""
     by = stage.cast.get_office_member(0)
     for turn, day in enumerate(DAYS):
-        yield (now := start_of_day(day_of(stage.today, day)) + timedelta(hours=9))
-        if (households := Household.objects.count()) < FEWEST:
+        yield (now := start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=9))
+        if (households := Household.objects.count()) < MIN_HOUSEHOLDS:
             return
         survey = yearly.prepare_yearly_survey(by=by, now=now)
         number = survey.thread.number
@@ -88,19 +88,19 @@ def asked(stage: Stage) -> Iterator[datetime]:
         sampling.draw_survey_sample(number=number, by=by, now=now)
         running.open_survey(number=number, by=by, now=now)
         yield (end := now + timedelta(days=22))
-        _answers(stage, survey, turn, now)
+        _bulk_create_answers(stage, survey, turn, now)
         running.close_survey(number=number, by=by, now=end)
         running.publish_survey_results(number=number, by=by, now=end)
         stage.done += 7
 
 
-def kept(stage: Stage) -> Iterator[datetime]:
+def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
     """Classify the housing estates, then store each month's indicators as the nightly job would."""
-    first = day_of(stage.today, 0)
+    first = get_demo_date(stage.today, 0)
     yield (now := start_of_day(first) + timedelta(hours=9))
     for one in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
         resettled = one.path.split("/")[1] in RESETTLED
-        if estate := Estate.RESETTLED if resettled else Estate.OLD if one.name.endswith(OLD) else "":
+        if estate := Estate.RESETTLED if resettled else Estate.OLD if one.name.endswith(OLD_ESTATE_SUFFIXES) else "":
             places.rename_place(place=one, name=one.name, estate=estate, by=stage.cast.get_office_member(0), now=now)
     month = shift_month(first, 1)
     while month <= stage.today:

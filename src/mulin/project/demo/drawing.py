@@ -55,4 +55,4 @@ class Brush:
         self.image.paste(Image.new("RGB", layer.size, GLOW), (int(x - r), int(y - r)), layer)
 
 
-Thing = Callable[[Brush, float, float, float], None]
+ObjectPainter = Callable[[Brush, float, float, float], None]

@@ -18,16 +18,16 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.engines import tally
 from mulin.project.demo import names
-from mulin.project.demo.gathering import WALL, Gathering
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.gathering import NOTICE_LOCATION, MeetingSeeder
+from mulin.project.demo.telling import DemoContext
 
 VILLAGE, COMMUNITY = "ZW", "GH"
-SPARE = 10  # ballots, all at the first station
-LATE = 3  # representatives whom the visitor signs in
+SPARE_BALLOTS = 10  # ballots, all at the first station
+LATE_REPRESENTATIVES = 3  # representatives whom the visitor signs in
 FEWEST_DOORS = 24  # a demo with few residents has too few people for candidates, tables and boxes
 # The post, whether it is a woman, the speech, the promise and its days, and how many of a hundred voters like her.
-Runner = tuple[str, bool, str, str, int, int]
-IN_THE_VILLAGE: Sequence[Runner] = (
+CandidateSpec = tuple[str, bool, str, str, int, int]
+VILLAGE_CANDIDATES: Sequence[CandidateSpec] = (
     ("head", False, "路和渠是村里的两条腿，先把这两样弄好。", "把东头到竹园的机耕路铺上碎石", 90, 64),
     ("head", False, "账目每个月贴一次，谁都可以来问。", "村里的账每月上墙", 0, 30),
     ("deputy", True, "老人的事我来跑。", "八十岁以上的老人挨户看一遍", 45, 70),
@@ -37,7 +37,7 @@ IN_THE_VILLAGE: Sequence[Runner] = (
     ("member", False, "两家有话说不开，我去坐坐。", "", 0, 75),
     ("member", False, "年轻人回来，要有活干。", "", 0, 30),
 )
-IN_THE_HALL: Sequence[Runner] = (
+COMMUNITY_CANDIDATES: Sequence[CandidateSpec] = (
     ("head", True, "大家说的事，件件有回音。", "给七号楼和九号楼的楼梯装上扶手", 60, 0),
     ("head", False, "停车和绿地不是只能要一样。", "把北院的车位重新划一遍", 90, 0),
     ("member", True, "独居的老人，每周有人敲一次门。", "排出敲门的值班表，贴在每个门厅", 30, 0),
@@ -48,7 +48,7 @@ IN_THE_HALL: Sequence[Runner] = (
 )
 
 
-def _householders(stage: Stage, code: str) -> list[Person]:
+def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
     """Return one adult per door, so that no election worker lives with a candidate."""
     year = stage.today.year
     rows = list_adult_residents(stage.ground.communities[code].path, stage.today).filter(
@@ -58,8 +58,8 @@ def _householders(stage: Stage, code: str) -> list[Person]:
     return list({one.name: one for one in found}.values())
 
 
-def _nominate(
-    stage: Stage, row: Election, people: list[Person], runners: Sequence[Runner], how: dict[str, Any]
+def _nominate_candidates(
+    stage: DemoContext, row: Election, people: list[Person], runners: Sequence[CandidateSpec], how: dict[str, Any]
 ) -> None:
     """Nominate the candidates, taking from `people` the first person whose given name fits the sex."""
     for order, (post, woman, speech, pledge, days, _liked) in enumerate(runners, 1):
@@ -75,20 +75,20 @@ def _nominate(
     stage.done += 2 * len(runners)
 
 
-def _ballots(row: Election, many: int) -> list[tally.Reading]:
+def _generate_ballots(row: Election, many: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
     chance, ballot, made = random.Random("ballots"), load_election_file(row).state.votes[-1].ballot, []  # noqa: S311
     for _ in range(many - 2):
         marks = ""
         for post in ballot.posts:
-            liking = {key: IN_THE_VILLAGE[int(key) - 1][-1] - chance.randrange(80) for key in post.names}
+            liking = {key: VILLAGE_CANDIDATES[int(key) - 1][-1] - chance.randrange(80) for key in post.names}
             best = sorted(post.names, key=liking.__getitem__, reverse=True)[: post.seats]
             marks += "".join("o" if key in best and liking[key] > -25 else chance.choice("x--") for key in post.names)
         made.append(tally.Reading(marks))
     return [*made, tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
 
 
-def _count(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
+def _count_at_table(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
     """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
     heard = dict(enumerate(papers, 1))
     counting.record_typed_ballots(seat=seats["first"], readings=heard, now=now)
@@ -99,7 +99,9 @@ def _count(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetim
     counting.close_counting_table(seat=seats["scrutineer"], now=now)
 
 
-def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, Any]) -> Iterator[datetime]:
+def _seed_election_day(
+    stage: DemoContext, row: Election, crew: Sequence[Person], how: dict[str, Any]
+) -> Iterator[datetime]:
     """Seed election day: three polling stations and a mobile box, mixed and counted at two tables."""
     keepers = [one.name for one in crew]
     yield (now := row.starts_at - timedelta(minutes=30))
@@ -119,7 +121,7 @@ def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, An
         figures: dict[str, Any] = {
             "issued": issued,
             "spoiled": int(first),
-            "left": voting - issued + (SPARE - 1) * first,
+            "left": voting - issued + (SPARE_BALLOTS - 1) * first,
             "returned": issued - first,
         }
         boxes.record_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
@@ -129,19 +131,19 @@ def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, An
         seats: dict[str, Any] = dict(zip(Seat.Role.values, four, strict=True))
         counting.create_counting_table(declared=True, now=now, **seats, **how)
     yield (now := now + timedelta(hours=1))
-    papers = _ballots(row, returned)
+    papers = _generate_ballots(row, returned)
     for table in row.tables.all():
-        _count({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
+        _count_at_table({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
     results.announce_vote_result(now=now, **how)
     if not load_election_file(row).state.open_seats:
         results.install_elected_officers(where="村务公开栏", now=now, **how)
     stage.done += 22
 
 
-def in_the_village(stage: Stage) -> Iterator[datetime]:
+def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     """Seed a direct village election with a voter list objection, proxies, stations and a mobile box."""
     people, starts_at = (
-        _householders(stage, VILLAGE),
+        _list_one_adult_per_door(stage, VILLAGE),
         start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8),
     )
     if len(people) < FEWEST_DOORS:
@@ -176,7 +178,7 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
     hang("rulings", "list")
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
-        _nominate(stage, row, people, IN_THE_VILLAGE, {**how, "now": now})
+        _nominate_candidates(stage, row, people, VILLAGE_CANDIDATES, {**how, "now": now})
     parts = [one for one, _title in register.list_community_subplaces(load_election_file(row))]
     for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
         boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
@@ -189,18 +191,18 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
     for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
         voters.assign_mobile_box(voter=oldest.uuid, box=4, now=now, **how)
     hang("candidates", "proxies", "voting")
-    boxes.record_ballots_printed(printed=len(line) + SPARE, now=now, **how)
+    boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
     stage.done += 24
-    yield from _vote(stage, row, people[:12], how)
+    yield from _seed_election_day(stage, row, people[:12], how)
 
 
-def today(stage: Stage, now: datetime) -> None:
+def seed_election_today(stage: DemoContext, now: datetime) -> None:
     """Seed an election by representatives at 8:00 today, so that a visitor can run it at any hour.
 
     All notices were posted in time and all but three representatives have signed in. The ballots are still
     to be printed.
     """
-    people = _householders(stage, COMMUNITY)
+    people = _list_one_adult_per_door(stage, COMMUNITY)
     if len(people) < FEWEST_DOORS:
         return
     by = stage.cast.viewers[f"{COMMUNITY.lower()}-secretary"]
@@ -216,12 +218,16 @@ def today(stage: Stage, now: datetime) -> None:
     )
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": now}
     with write_to_register(by=by, now=now):
-        _nominate(stage, row, people, IN_THE_HALL, how)
+        _nominate_candidates(stage, row, people, COMMUNITY_CANDIDATES, how)
         for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
-            opening.post_election_notices(kind=kind, on=stage.today - timedelta(days=days), where=WALL, **how)
+            opening.post_election_notices(
+                kind=kind, on=stage.today - timedelta(days=days), where=NOTICE_LOCATION, **how
+            )
     if row.meeting:
         how["number"] = row.meeting.thread.number
-        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=WALL, **how)
-        lines = [meetings.SignInLine(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][:-LATE]
-        Gathering(stage, COMMUNITY, row.starts_at, how["number"]).enter_sign_in_sheet(lines, now)
+        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, **how)
+        lines = [meetings.SignInLine(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][
+            :-LATE_REPRESENTATIVES
+        ]
+        MeetingSeeder(stage, COMMUNITY, row.starts_at, how["number"]).enter_sign_in_sheet(lines, now)
     stage.done += 6

@@ -32,16 +32,16 @@ SHORTENED = re.compile(r"(?<=“)([^“”…]{12,})…")  # a quotation of whic
 CHINESE = re.compile(f"[{HAN}]")
 
 
-def _list_pairs(raw: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _list_translation_pairs(raw: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield (Chinese, English) for every text of a story that has an `_en` counterpart."""
     for name, value in raw.items():
         if isinstance(value, str) and isinstance(english := raw.get(f"{name}_en"), str):
             yield value.strip(), english.strip()
     for step in raw.get("step", ()):
-        yield from _list_pairs(step)
+        yield from _list_translation_pairs(step)
 
 
-def _read(file: Path) -> dict[str, Any]:
+def _read_toml(file: Path) -> dict[str, Any]:
     """Read a TOML file without the demo's modules, which other installations should not have to import."""
     return tomllib.loads(file.read_text("utf-8"))
 
@@ -49,10 +49,10 @@ def _read(file: Path) -> dict[str, Any]:
 @cache
 def load_subtitles() -> dict[str, str]:
     """Return the English translations of the demo's texts, keyed by the Chinese text."""
-    found = {zh: en for section in _read(HERE / "english.toml").values() for zh, en in section.items()}
-    found |= {row[4]: row[5] for row in _read(HERE / "everyday" / "routine.toml")["matters"]}
+    found = {zh: en for section in _read_toml(HERE / "english.toml").values() for zh, en in section.items()}
+    found |= {row[4]: row[5] for row in _read_toml(HERE / "everyday" / "routine.toml")["matters"]}
     for file in sorted((HERE / "stories").glob("*.toml")):
-        found |= dict(pair for raw in _read(file)["story"] for pair in _list_pairs(raw))
+        found |= dict(pair for raw in _read_toml(file)["story"] for pair in _list_translation_pairs(raw))
     return found
 
 

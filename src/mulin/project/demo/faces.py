@@ -11,12 +11,12 @@ from datetime import datetime, timedelta
 from mulin.apps.press.actions import identity, signs
 from mulin.apps.press.queries.signs import SignPosition
 from mulin.core.records.days import start_of_day
-from mulin.project.demo.layout import inside_of, lat_e7, lon_e7
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
 CHOSEN, SIGNS = 12, 26
-FACES = {
+HUES_AND_MOTIFS = {
     "LJ": (290, "caltrop"),
     "HT": (335, "lotus"),
     "HB": (225, "bridge"),
@@ -35,32 +35,32 @@ FACES = {
 }
 CROSSING, VILLAGE = ("小区中间的路口", (500, 500)), ("村里的岔路口", (330, 500))  # thousandths of the block
 ELSEWHERE = {"XZ": ("西边路口", (9, 500))}
-POINTED = ("service", "clinic", "market", "pharmacy", "canteen", "bus")
+SIGNPOSTED_NEEDS = ("service", "clinic", "market", "pharmacy", "canteen", "bus")
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
+def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Seed each community's colour and motif, then its signpost, plus a map board in 桂花新村."""
-    town, known = stage.ground.town, [code for code in FACES if code in communities]
+    town, known = stage.ground.town, [code for code in HUES_AND_MOTIFS if code in communities]
     for minute, code in enumerate(known):
-        now = start_of_day(day_of(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
+        now = start_of_day(get_demo_date(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
-        plan, (hue, motif) = town.get_community_layout(code).plan, FACES[code]
+        plan, (hue, motif) = town.get_community_layout(code).plan, HUES_AND_MOTIFS[code]
         secretary, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
         identity.choose_logo(
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
         )  # fmt: skip
         stage.done += 1
     for minute, code in enumerate(known):
-        now = start_of_day(day_of(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
+        now = start_of_day(get_demo_date(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
         place, by = stage.ground.communities[code], stage.cast.get_worker(code, 0)
         area = town.get_community_layout(code)
         name, where = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
-        corner = inside_of(area.outline, *where)
+        corner = interpolate_point(area.outline, *where)
         for kind in ("post", "map") if code == "GH" else ("post",):
-            spot = SignPosition(lon_e7(corner), lat_e7(corner), 90)
+            spot = SignPosition(compute_longitude_e7(corner), compute_latitude_e7(corner), 90)
             planned = signs.plan_street_sign(
-                place=place, kind=kind, name=name, spot=spot, needs=POINTED, by=by, now=now
+                place=place, kind=kind, name=name, spot=spot, needs=SIGNPOSTED_NEEDS, by=by, now=now
             )
             signs.record_sign_installed(sign=planned, by=by, now=now)
             stage.done += 2

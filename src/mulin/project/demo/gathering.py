@@ -21,22 +21,22 @@ from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Thread
-from mulin.project.demo.cast import name_of
-from mulin.project.demo.pictures import photo
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.cast import get_representative_name
+from mulin.project.demo.pictures import get_demo_photo
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
 EVENING = timedelta(hours=19)
 NEXT_MORNING = timedelta(hours=14, minutes=20)  # after the beginning
-WALL = "公告栏和每个门厅"
+NOTICE_LOCATION = "公告栏和每个门厅"
 
 
-def evening(stage: Stage, day: int) -> datetime:
+def get_demo_evening(stage: DemoContext, day: int) -> datetime:
     """Return 19:00 on a numbered day of the demo year."""
-    return start_of_day(day_of(stage.today, day)) + EVENING
+    return start_of_day(get_demo_date(stage.today, day)) + EVENING
 
 
-def neighbours(stage: Stage, community: str, many: int, key: str) -> list[Person]:
+def sample_adult_residents(stage: DemoContext, community: str, many: int, key: str) -> list[Person]:
     """Return up to `many` adults of a community; the same `key` always gives the same people."""
     this, within = stage.today.year, f"{community} "
     known = [
@@ -48,10 +48,10 @@ def neighbours(stage: Stage, community: str, many: int, key: str) -> list[Person
 
 
 @dataclass
-class Gathering:
+class MeetingSeeder:
     """The seeder of one demo meeting; each step is recorded at `now` and happened then or at `at`."""
 
-    stage: Stage
+    stage: DemoContext
     community: str
     begins: datetime
     number: str = ""
@@ -109,9 +109,9 @@ class Gathering:
     ) -> None:
         """Set the time and room and post the notice, with a photo of it if `shown` gives a caption."""
         meetings.call_meeting(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
-        seen = photo(shown, self.number) if shown else None
+        seen = get_demo_photo(shown, self.number) if shown else None
         meetings.record_notice_posted(
-            number=self.number, posted_at=since or now, where=WALL, photo=seen, by=self.by, now=now
+            number=self.number, posted_at=since or now, where=NOTICE_LOCATION, photo=seen, by=self.by, now=now
         )
         self._count_actions(2)
 
@@ -139,7 +139,7 @@ class Gathering:
         offices = list(list_office_holders(self.stage.cast.groups[f"{self.community}:committee"], to_local_date(now)))
         lines = [
             *(SignInLine(person=person, at=at) for person in people),
-            *(SignInLine(unit=unit, name=name_of(unit.key), another=True, at=at) for unit in units),
+            *(SignInLine(unit=unit, name=get_representative_name(unit.key), another=True, at=at) for unit in units),
             *(SignInLine(office=office, another=True, at=at) for office in offices),
         ]
         with self.batch_writes(now):

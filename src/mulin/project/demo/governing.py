@@ -12,7 +12,7 @@ from mulin.apps.mediation import actions as mediation
 from mulin.core.groups.actions import add_group_member, appoint_to_office, create_group
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.queries.electorate import list_adult_residents
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.telling import DemoContext
 
 COMMITTEE = {"GH": ("闻秋实", "常守义", "宁小禾", "习长青", "晏如意", "居安"), "HT": ("莫知秋", "时有年")}
 SUPERVISORS = {"GH": ("严守正", "明镜", "简直清"), "HT": ("郑公道", "查仔细", "廉生")}
@@ -20,7 +20,7 @@ REPRESENTATIVES = {"GH": 41, "HT": 15}
 TOPICS = {"GH": "修改居民公约里养狗的规定", "HT": "荷塘的租金怎么用"}
 
 
-def arrange(stage: Stage, now: datetime) -> None:
+def seed_self_government(stage: DemoContext, now: datetime) -> None:
     """Create the governing bodies and a mandate, and leave a demand and a mediation for the visitor."""
     since = stage.today - timedelta(days=300)
     for code, count in REPRESENTATIVES.items():

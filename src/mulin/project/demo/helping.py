@@ -25,27 +25,27 @@ from mulin.core.notifications import personal
 from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
 from mulin.project.demo.cast import WORKERS
-from mulin.project.demo.portraits import face
-from mulin.project.demo.rounds import FIRST_ROUND, LAST_ROUND, RHYTHM, Rounds
-from mulin.project.demo.schedule import YEAR, day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.portraits import render_portrait
+from mulin.project.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DAYS, VisitScheduler
+from mulin.project.demo.schedule import YEAR, get_demo_date
+from mulin.project.demo.telling import DemoContext
 
 PARTY, VOLUNTEERS = 100, 1000
-FIRST = ("GH", "YX", "XZ")  # who began
+PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # who began
 NAMED, BEGUN, JOINED, EVERYWHERE = 12, FIRST_ROUND - 7, YEAR - 30, YEAR - 18
 ANSWERED, AGREED = 3, 4  # days until the letters are back, and from then until the first visits are agreed on
 SOONEST = 45
 ASKED = YEAR - 60  # residents ask a contact to get in touch
-SLOW = {"HT", "PP"}  # where it once took three days
+SLOW_COMMUNITIES = {"HT", "PP"}  # where it once took three days
 OLD, RETIRED, ABLE = 75, 66, range(20, 72)
 MOST = 3  # of three residents one helps and one is helped, where there are few
 URGENT = 5  # of so many new pairs one began at once and has had a visit; the others began yesterday
 FACES = 1  # helpers of a branch who show their faces, beside those who visit somebody with a card
-OF_THE_PARTY = Q(helper__kind="party")
-WORDING = "为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。"
+PARTY_PAIRS = Q(helper__kind="party")
+CONSENT_WORDING = "为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。"
 
 
-def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
+def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Iterator[datetime]]:
     """Yield a care pairing timeline for each community, sized by its population, and one for the office."""
     known: dict[str, list[Person]] = {}
     for (home, _name), person in stage.people.items():
@@ -53,19 +53,19 @@ def live(stage: Stage, communities: set[str]) -> Iterator[Iterator[datetime]]:
             known.setdefault(home.partition(" ")[0], []).append(person)
     codes = sorted(known)
     sizes = [len(known[code]) for code in codes]
-    party, volunteers = shares(PARTY, sizes), shares(VOLUNTEERS, sizes)
+    party, volunteers = apportion_total(PARTY, sizes), apportion_total(VOLUNTEERS, sizes)
     for turn, code in enumerate(codes):
         if code in communities:
             most = len(known[code]) // MOST
             wanted = {"party": min(party[turn], most), "volunteer": min(volunteers[turn], most)}
-            yield Helping(stage, code, turn, known[code], wanted).run_scheduled_actions()
-    yield by_the_office(stage)
+            yield PairingSeeder(stage, code, turn, known[code], wanted).run_scheduled_actions()
+    yield seed_office_care_tasks(stage)
 
 
-def shares(total: int, sizes: Sequence[int]) -> list[int]:
+def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
     """Split a total in proportion to the sizes, so that the parts add up exactly.
 
-    >>> shares(10, [1, 1, 1])
+    >>> apportion_total(10, [1, 1, 1])
     [3, 4, 3]
     """
     found, given, seen = [], 0, 0
@@ -77,14 +77,14 @@ def shares(total: int, sizes: Sequence[int]) -> list[int]:
     return found
 
 
-def last_may(today: date) -> int:
+def compute_helper_leaving_day(today: date) -> int:
     """Return the demo day on which one helper leaves: the latest 15 May, but not before `SOONEST`."""
     may = date(today.year, 5, 15)
     may = may if may <= today else may.replace(year=today.year - 1)
     return max(SOONEST, YEAR - (today - may).days)
 
 
-def answers(desk: Rounds, pairs: Sequence[Pair], now: datetime) -> None:
+def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
     """Record both sides' agreement to proposed pairs, and that each was told who the other is."""
     willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
     pairing.record_pair_agreements(willing=willing, by=desk.worker, now=now)
@@ -92,36 +92,38 @@ def answers(desk: Rounds, pairs: Sequence[Pair], now: datetime) -> None:
     desk.stage.done += 2
 
 
-def by_the_office(stage: Stage) -> Iterator[datetime]:
+def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
     """Return the office's timeline: arranging party members' visits and entering the last agreements."""
-    office = Rounds(stage, stage.ground.street.path, stage.cast.get_office_member(0))
-    for day in range(FIRST_ROUND + RHYTHM, LAST_ROUND, RHYTHM):
-        office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, OF_THE_PARTY))
+    office = VisitScheduler(stage, stage.ground.street.path, stage.cast.get_office_member(0))
+    for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND, ROUND_INTERVAL_DAYS):
+        office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, PARTY_PAIRS))
     asked = Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid")
-    office.schedule_on_day(YEAR - 1, time(16), lambda now: answers(office, list(asked), now))
+    office.schedule_on_day(YEAR - 1, time(16), lambda now: accept_proposed_pairs(office, list(asked), now))
     return office.run_scheduled_actions()
 
 
-class Helping(Rounds):
+class PairingSeeder(VisitScheduler):
     """The seeder of one community's helpers, people in need and pairs."""
 
-    def __init__(self, stage: Stage, community: str, turn: int, people: list[Person], wanted: dict[str, int]) -> None:
+    def __init__(
+        self, stage: DemoContext, community: str, turn: int, people: list[Person], wanted: dict[str, int]
+    ) -> None:
         super().__init__(stage, stage.ground.communities[community].path, stage.cast.get_worker(community, 0))
         self.community, self.wanted = community, wanted
         self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
         self.free = self.chance.sample(people, len(people))
         self.schedule_on_day(NAMED, time(9, turn), self._appoint_contacts)
         self.schedule_on_day(ASKED + turn, time(10), self._seed_contact_request)
-        if community in FIRST:
+        if community in PILOT_COMMUNITIES:
             self.schedule_on_day(BEGUN, time(14, turn), partial(self._enrol_participants, ["party"]))
             self.schedule_on_day(JOINED, time(14, turn), partial(self._enrol_participants, ["volunteer"]))
-            self.schedule_on_day(LAST_ROUND, time(9, turn), partial(self.arrange_visit_round, OF_THE_PARTY, last=True))
+            self.schedule_on_day(LAST_ROUND, time(9, turn), partial(self.arrange_visit_round, PARTY_PAIRS, last=True))
         else:
             self.schedule_on_day(
                 EVERYWHERE + turn % 2, time(14, turn), partial(self._enrol_participants, ["party", "volunteer"])
             )
-        if community == FIRST[0]:
-            self.schedule_on_day(last_may(stage.today), time(8), self._seed_helper_leaving)
+        if community == PILOT_COMMUNITIES[0]:
+            self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
 
     def _appoint_contacts(self, now: datetime) -> None:
         """Name the community's worker and grid contacts; some grid workers get no photo."""
@@ -135,7 +137,9 @@ class Helping(Rounds):
                 name=name,
                 phone=place.phone,
                 hours=hours,
-                photo=face(name) if self.community in FIRST or role == Contact.Role.WORKER else b"",
+                photo=render_portrait(name)
+                if self.community in PILOT_COMMUNITIES or role == Contact.Role.WORKER
+                else b"",
                 agreed=True,
                 by=self.worker,
                 now=now,
@@ -149,7 +153,7 @@ class Helping(Rounds):
             return
         contact = near_queries.list_nearest_contacts(person.place_path)[person.pk % 2]
         asked = near.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
-        wait = timedelta(days=3) if self.community in SLOW else timedelta(hours=5)
+        wait = timedelta(days=3) if self.community in SLOW_COMMUNITIES else timedelta(hours=5)
         self.stage.done += 2
         self.schedule_at(
             now + wait, lambda then: near.mark_contact_request_answered(asked=asked, by=self.worker, now=then)
@@ -169,7 +173,9 @@ class Helping(Rounds):
 
     def _choose_helpers_and_recipients(self, kind: str) -> tuple[list[Person], list[Person]]:
         """Return the people who will help and the people who will be helped."""
-        spare = kind == "party" and self.community == FIRST[0]  # one more than there are old people: she leaves in May
+        spare = (
+            kind == "party" and self.community == PILOT_COMMUNITIES[0]
+        )  # one more than there are old people: she leaves in May
         cards = {viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community}
         self.free.sort(key=lambda row: str(row.uuid) not in cards)  # who holds a card sees it on her own page
         helpers = self._take_people_by_age(self.wanted[kind] + spare, lambda age: age in ABLE)
@@ -196,7 +202,7 @@ class Helping(Rounds):
         rows = needing.enlist_helpers(listed=offers, by=self.worker, now=now)
         if "volunteer" not in kinds:
             self._create_party_branch(rows, now)
-        needing.record_assessments(listed=needed, wording=WORDING, by=self.worker, now=now)
+        needing.record_assessments(listed=needed, wording=CONSENT_WORDING, by=self.worker, now=now)
         self.stage.done += 2
         self.schedule_at(now + timedelta(hours=1), self._propose_pairs)
 
@@ -251,14 +257,16 @@ class Helping(Rounds):
         """Adopt a pairing run, and schedule the answers of all or the first batch of pairs three days later."""
         made = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
-        all_at_once = self.community == FIRST[0] or to_local_date(now) < day_of(self.stage.today, JOINED)
+        all_at_once = self.community == PILOT_COMMUNITIES[0] or to_local_date(now) < get_demo_date(
+            self.stage.today, JOINED
+        )
         stack = len(made) if all_at_once else -(-len(made) // URGENT)
         self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_pairs, run, made[:stack]))
 
     def _start_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
         """Record the pairs' agreement and schedule their first visits."""
-        answers(self, made, now)
-        if self.community in FIRST:
+        accept_proposed_pairs(self, made, now)
+        if self.community in PILOT_COMMUNITIES:
             self._add_helper_photos(run, now)
             self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)  # some took the place of others
         self.schedule_at(now + timedelta(days=AGREED), partial(self.arrange_visit_round, Q(run=run)))
@@ -266,11 +274,15 @@ class Helping(Rounds):
     def _add_helper_photos(self, run: Run, now: datetime) -> None:
         """Add photos of some party helpers, who agree to show them to the people they visit."""
         cards = {viewer.person for viewer in self.stage.cards.values()}
-        pairs = run.pairs.filter(OF_THE_PARTY, helper__photo=None).select_related("person", "helper__person")
+        pairs = run.pairs.filter(PARTY_PAIRS, helper__photo=None).select_related("person", "helper__person")
         for number, pair in enumerate(pairs.order_by("pk")):
             if number < FACES or cards & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
                 faces.set_portrait(
-                    row=pair.helper, photo=face(pair.helper.person.name), agreed=True, by=self.worker, now=now
+                    row=pair.helper,
+                    photo=render_portrait(pair.helper.person.name),
+                    agreed=True,
+                    by=self.worker,
+                    now=now,
                 )
                 self.stage.done += 1
 

@@ -10,14 +10,14 @@ from mulin.apps.voice.actions import answering, judging, matters, tickets
 from mulin.apps.voice.actions.photos import Photo
 from mulin.core.records.days import end_of_day, start_of_day
 from mulin.project.demo.cast import CALLBACK
-from mulin.project.demo.pictures import photo
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.pictures import get_demo_photo
+from mulin.project.demo.telling import DemoContext
 
 COMMUNITY, UNIT = "GH", "GH:property"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 
 
-class Call(NamedTuple):
+class TicketSpec(NamedTuple):
     """A demo hotline ticket, received `ago` days before today with `days` to reply, and its outcome."""
 
     ago: int
@@ -33,7 +33,7 @@ class Call(NamedTuple):
 
 
 CALLS = (
-    Call(
+    TicketSpec(
         9,
         5,
         "钟先生",
@@ -44,7 +44,7 @@ CALLS = (
         result="井盖已经换新，加了胶垫，车辆通过不再有响声。",
         assessed=True,
     ),
-    Call(
+    TicketSpec(
         3,
         5,
         "葛女士",
@@ -54,7 +54,7 @@ CALLS = (
         promise="更换长凳的木条",
         result="断的木条已经换掉，其余几张长凳也检查加固了。",
     ),
-    Call(
+    TicketSpec(
         2,
         5,
         "邬先生",
@@ -63,14 +63,14 @@ CALLS = (
         title="西侧围墙栏杆锈断",
         promise="订做栏杆并焊接复原",
     ),
-    Call(
+    TicketSpec(
         1, 4, "祁女士", "市民反映楼顶有人搭棚养鸽子，气味很大，怕伤邻里和气，要求保密。", "6 幢楼顶", confidential=True
     ),
 )
 MATTERS = sum(bool(call.title) for call in CALLS)
 
 
-def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
+def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[datetime]:
     day = stage.today - timedelta(days=call.ago)
     now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
@@ -99,7 +99,7 @@ def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
     stage.done += 3
     if call.result:
         yield (now := now + DAY)
-        proof = [Photo(photo(call.title, "hotline"), call.title)]
+        proof = [Photo(get_demo_photo(call.title, "hotline"), call.title)]
         owed = matter.commitments.get().uuid
         answering.deliver_commitment(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
         stage.done += 1
@@ -111,6 +111,6 @@ def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
         stage.done += 2
 
 
-def live(stage: Stage, communities: set[str]) -> list[Iterator[datetime]]:
+def seed_hotline_tickets(stage: DemoContext, communities: set[str]) -> list[Iterator[datetime]]:
     """Return one timeline for each demo hotline ticket."""
-    return [_play(stage, index, call) for index, call in enumerate(CALLS)] if COMMUNITY in communities else []
+    return [_seed_ticket(stage, index, call) for index, call in enumerate(CALLS)] if COMMUNITY in communities else []

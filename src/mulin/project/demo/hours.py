@@ -15,23 +15,23 @@ from mulin.core.groups import actions as groups
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.demo.rounds import FIRST_ROUND, RHYTHM
-from mulin.project.demo.schedule import YEAR, day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.rounds import FIRST_ROUND, ROUND_INTERVAL_DAYS
+from mulin.project.demo.schedule import YEAR, get_demo_date
+from mulin.project.demo.telling import DemoContext
 
-Play = Iterator[datetime]
+Timeline = Iterator[datetime]
 HOUR = timedelta(hours=1)
-LONG = 1.5 * HOUR
+HELP_DURATION = 1.5 * HOUR
 KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
 EVERY, FIRST, FORGED = 54, 40, 300  # days; the last help falls on yesterday
-APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, RHYTHM), YEAR - 14, YEAR - 3)  # when slips were typed in
-OLD = 2  # more neighbours in a community who are helped now and then
+APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, ROUND_INTERVAL_DAYS), YEAR - 14, YEAR - 3)  # when slips were typed in
+EXTRA_RECIPIENTS = 2  # more neighbours in a community who are helped now and then
 
 
-class Neighbours:
+class TimebankSeeder:
     """The seeder of time bank activity between one recipient and three helpers of a community."""
 
-    def __init__(self, stage: Stage, community: str, served: Person, turn: int = 0) -> None:
+    def __init__(self, stage: DemoContext, community: str, served: Person, turn: int = 0) -> None:
         self.stage, self.community, self.served, self.turn = stage, community, served, turn
         self.path = stage.ground.communities[community].path
         this = stage.today.year
@@ -55,8 +55,8 @@ class Neighbours:
     ) -> Help:
         """Arrange ninety minutes of help, moving them earlier in the day if the helper is already booked."""
         self.stage.done += 1
-        for start in (begun, begun - LONG, begun - 2 * LONG, begun - 3 * LONG):
-            said = HelpPlan(kind, helper, served, start, start + LONG, from_card)
+        for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
+            said = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
             with suppress(Refusal):
                 return helping.plan_help(said=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
@@ -74,11 +74,11 @@ class Neighbours:
         self.stage.done += 1
         return claims.approve_help(row=row, by=self.get_staff_member(1), now=now)
 
-    def live(self) -> Play:
+    def live(self) -> Timeline:
         """Seed help about every two months, from planning to credit, leaving the last claims unapproved."""
         first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
         for turn, day in enumerate(range(first, YEAR + 3, every)):
-            begun = start_of_day(day_of(self.stage.today, day)) + 14 * HOUR
+            begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
             helper, kind = self.helpers[turn % len(self.helpers)], KINDS[turn % len(KINDS)]
             yield begun - 28 * HOUR
             row = self.plan_help(helper, self.served, kind, begun, begun - 28 * HOUR)
@@ -92,10 +92,10 @@ class Neighbours:
                 yield begun + 21 * HOUR
                 claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
 
-    def back(self) -> Play:
+    def back(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
         for day, looked in ((220, True), (YEAR - 4, False)):
-            begun = start_of_day(day_of(self.stage.today, day)) + 9 * HOUR
+            begun = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
             yield begun - 20 * HOUR
             row = self.plan_help(self.served, self.helpers[0], "company", begun, begun - 20 * HOUR)
             yield begun + 4 * HOUR
@@ -106,14 +106,14 @@ class Neighbours:
                 yield begun + 26 * HOUR
                 claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
 
-    def seed_forged_claim(self) -> Play:
+    def seed_forged_claim(self) -> Timeline:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
         day = FIRST + (FORGED - FIRST) // EVERY * EVERY
-        begun = start_of_day(day_of(self.stage.today, day)) + 14 * HOUR
+        begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
         helper = self.helpers[(day - FIRST) // EVERY % len(self.helpers)]
         other = next(person for person in self.helpers if person.pk != helper.pk)
         yield begun - 7 * HOUR
-        row = self.plan_help(helper, other, "visit", begun + LONG, begun - 7 * HOUR)
+        row = self.plan_help(helper, other, "visit", begun + HELP_DURATION, begun - 7 * HOUR)
         yield begun + 21 * HOUR
         true = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=begun).latest("planned_from")
         hours = [at for one in (true, row) for at in (one.planned_from, one.planned_until) if at]
@@ -135,9 +135,9 @@ class Neighbours:
             person=person, kind=kind, minutes=60, words=words, service=service, by=self.get_staff_member(0), now=now
         )
 
-    def seed_hour_spending(self) -> Play:
+    def seed_hour_spending(self) -> Timeline:
         """Seed a donation, a grant from the pool, help paid from saved hours, and a pending redemption."""
-        now = start_of_day(day_of(self.stage.today, YEAR - 60)) + 10 * HOUR
+        now = start_of_day(get_demo_date(self.stage.today, YEAR - 60)) + 10 * HOUR
         yield now
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
@@ -146,7 +146,7 @@ class Neighbours:
         yield now
         row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
         applying.approve_card_application(row=row, by=self.get_staff_member(1), now=now + HOUR)
-        begun = start_of_day(day_of(self.stage.today, YEAR - 30)) + 9 * HOUR
+        begun = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
         yield begun - 20 * HOUR
         paid = self.plan_help(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
         yield begun + 2 * HOUR
@@ -158,7 +158,7 @@ class Neighbours:
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
         self.stage.done += 2
 
-    def seed_request_and_offer(self) -> Play:
+    def seed_request_and_offer(self) -> Timeline:
         """Seed one request for help and one offer of help, both made yesterday."""
         now = start_of_day(self.stage.today) - 8 * HOUR
         yield now
@@ -172,9 +172,9 @@ class Neighbours:
         self.stage.done += 2
 
 
-def team(stage: Stage, some: Neighbours, members: list[Person]) -> Play:
+def seed_volunteer_team(stage: DemoContext, some: TimebankSeeder, members: list[Person]) -> Timeline:
     """Create a community's volunteer team with its time bank helpers as members."""
-    now = start_of_day(day_of(stage.today, FIRST - 20)) + 10 * HOUR
+    now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
     place = stage.ground.communities[some.community]
     by, name = stage.cast.get_office_member(0), f"{place.name.removesuffix('社区')}义工队"
@@ -186,14 +186,14 @@ def team(stage: Stage, some: Neighbours, members: list[Person]) -> Play:
     stage.done += 1 + len(members)
 
 
-def piles(stage: Stage) -> Play:
+def seed_batch_approvals(stage: DemoContext) -> Timeline:
     """Seed the office's batch approvals of confirmed hours, leaving the last few days pending.
 
     Two plans for the same afternoon are not a forgery, but only one of them is credited.
     """
     by = stage.cast.get_office_member(1)
     for day in APPROVED:
-        now = start_of_day(day_of(stage.today, day)) + 16 * HOUR
+        now = start_of_day(get_demo_date(stage.today, day)) + 16 * HOUR
         yield now
         pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
         for row, why in claims.approve_help_batch(uuids=list(pile), by=by, now=now):
@@ -203,10 +203,10 @@ def piles(stage: Stage) -> Play:
         stage.done += 1
 
 
-def across(one: Neighbours, other: Neighbours) -> Play:
+def seed_cross_community_help(one: TimebankSeeder, other: TimebankSeeder) -> Timeline:
     """Seed help given in another community, once before the settlement and once after it."""
     for day in (YEAR - 100, YEAR - 40):
-        begun = start_of_day(day_of(one.stage.today, day)) + 18 * HOUR
+        begun = start_of_day(get_demo_date(one.stage.today, day)) + 18 * HOUR
         yield begun - 20 * HOUR
         row = other.plan_help(one.helpers[2], other.served, "repairs", begun, begun - 20 * HOUR)
         yield begun + 15 * HOUR
@@ -215,9 +215,9 @@ def across(one: Neighbours, other: Neighbours) -> Play:
         other.approve_help(row, begun + 16 * HOUR)
 
 
-def settle(stage: Stage) -> Play:
+def seed_hour_settlement(stage: DemoContext) -> Timeline:
     """Seed one settlement of the hours that the communities owe each other."""
-    now = start_of_day(day_of(stage.today, YEAR - 80)) + 15 * HOUR
+    now = start_of_day(get_demo_date(stage.today, YEAR - 80)) + 15 * HOUR
     yield now
     if not any(one.open for one in between.compute_community_balances()):
         return  # a street of one community
@@ -229,24 +229,24 @@ def settle(stage: Stage) -> Play:
     stage.done += 2
 
 
-def live(stage: Stage) -> Iterator[Play]:
+def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
     """Yield the time bank timelines of every community in which a story's resident has a neighbour card."""
-    yield piles(stage)
-    yield settle(stage)
-    before: Neighbours | None = None
+    yield seed_batch_approvals(stage)
+    yield seed_hour_settlement(stage)
+    before: TimebankSeeder | None = None
     for (community, name), viewer in stage.cards.items():
         served = next(
             person
             for (home, known), person in stage.people.items()
             if known == name and home.startswith(f"{community} ") and str(person.uuid) == viewer.person
         )
-        some = Neighbours(stage, community, served)
+        some = TimebankSeeder(stage, community, served)
         yield some.live()
         yield some.back()
         yield some.seed_request_and_offer()
         yield some.seed_hour_spending()
         if before is not None:
-            yield across(before, some)
+            yield seed_cross_community_help(before, some)
         before = some
         old = [
             person
@@ -256,10 +256,13 @@ def live(stage: Stage) -> Iterator[Play]:
             and person.birth_year
             and person.birth_year < stage.today.year - 75
         ]
-        others = [Neighbours(stage, community, person, turn) for turn, person in enumerate(old[:OLD], start=1)]
+        others = [
+            TimebankSeeder(stage, community, person, turn)
+            for turn, person in enumerate(old[:EXTRA_RECIPIENTS], start=1)
+        ]
         for one in others:
             yield one.live()
         helpers = {person.pk: person for one in (some, *others) for person in one.helpers}
-        yield team(stage, some, [*helpers.values()])
+        yield seed_volunteer_team(stage, some, [*helpers.values()])
         if community == "GH":
             yield some.seed_forged_claim()

@@ -21,7 +21,7 @@ LAT_PER_KM, LON_PER_KM = 89_832, 103_728  # units of 1e-7 degree for a kilometre
 
 
 @dataclass(frozen=True)
-class Plan:
+class CommunityPlan:
     """A community's code, kind and names, with `parts` listing its compounds or hamlets and building counts."""
 
     code: str
@@ -36,36 +36,40 @@ class Plan:
         return self.kind == "village"
 
 
-def _city(code: str, name: str, name_en: str, *parts: str) -> Plan:
-    return Plan(code, "city", name, name_en, tuple(zip(parts, (16, 16, 12), strict=True)))
+def _build_city_plan(code: str, name: str, name_en: str, *parts: str) -> CommunityPlan:
+    return CommunityPlan(code, "city", name, name_en, tuple(zip(parts, (16, 16, 12), strict=True)))
 
 
-GRID: tuple[tuple[Plan, ...], ...] = (
+GRID: tuple[tuple[CommunityPlan, ...], ...] = (
     (
-        Plan("LJ", "village", "菱角村", "Lingjiao Village", (("北圩", 4), ("南圩", 4))),
-        Plan("HT", "village", "荷塘村", "Hetang Village", (("大荷塘", 4), ("小荷塘", 4))),
-        Plan("HB", "mixed", "河埠头社区", "Hebutou Community", (("河埠老街", 24), ("船厂新村", 20), ("桥下弄", 16))),
-        Plan("YQ", "mixed", "榆钱巷社区", "Yuqianxiang Community", (("榆钱巷", 24), ("织布里", 20), ("打铁桥", 16))),
-        Plan("LP", "estate", "柳浦家园社区", "Liupu Estate", (("柳浦东苑", 26), ("柳浦西苑", 24))),
+        CommunityPlan("LJ", "village", "菱角村", "Lingjiao Village", (("北圩", 4), ("南圩", 4))),
+        CommunityPlan("HT", "village", "荷塘村", "Hetang Village", (("大荷塘", 4), ("小荷塘", 4))),
+        CommunityPlan(
+            "HB", "mixed", "河埠头社区", "Hebutou Community", (("河埠老街", 24), ("船厂新村", 20), ("桥下弄", 16))
+        ),
+        CommunityPlan(
+            "YQ", "mixed", "榆钱巷社区", "Yuqianxiang Community", (("榆钱巷", 24), ("织布里", 20), ("打铁桥", 16))
+        ),
+        CommunityPlan("LP", "estate", "柳浦家园社区", "Liupu Estate", (("柳浦东苑", 26), ("柳浦西苑", 24))),
     ),
     (
-        Plan("CP", "village", "茶坡村", "Chapo Village", (("坡上", 4), ("坡下", 4))),
-        _city("WT", "梧桐苑社区", "Wutongyuan Community", "梧桐苑", "凤栖里", "机床厂宿舍"),
-        _city("ZT", "紫藤园社区", "Zitengyuan Community", "紫藤园", "藤花里", "邮电新村"),
-        _city("PP", "枇杷弄社区", "Pipanong Community", "枇杷弄", "枇杷二弄", "粮站院"),
-        Plan(
+        CommunityPlan("CP", "village", "茶坡村", "Chapo Village", (("坡上", 4), ("坡下", 4))),
+        _build_city_plan("WT", "梧桐苑社区", "Wutongyuan Community", "梧桐苑", "凤栖里", "机床厂宿舍"),
+        _build_city_plan("ZT", "紫藤园社区", "Zitengyuan Community", "紫藤园", "藤花里", "邮电新村"),
+        _build_city_plan("PP", "枇杷弄社区", "Pipanong Community", "枇杷弄", "枇杷二弄", "粮站院"),
+        CommunityPlan(
             "XZ", "estate", "香樟家园社区", "Xiangzhang Estate", (("香樟一期", 28), ("香樟二期", 28), ("香樟三期", 24))
         ),
     ),
     (
-        Plan("ZW", "village", "竹湾村", "Zhuwan Village", (("上竹湾", 4), ("下竹湾", 4))),
-        _city("GH", "桂花新村社区", "Guihua Xincun Community", "桂花新村", "桂花北院", "丝厂宿舍"),
-        _city("YX", "银杏里社区", "Yinxingli Community", "银杏里", "银杏东里", "师范新村"),
-        _city("SL", "石榴坊社区", "Shiliufang Community", "石榴坊", "石榴西坊", "酱园弄"),
-        Plan("XS", "estate", "新桑家园社区", "Xinsang Estate", (("新桑南区", 26), ("新桑北区", 24))),
+        CommunityPlan("ZW", "village", "竹湾村", "Zhuwan Village", (("上竹湾", 4), ("下竹湾", 4))),
+        _build_city_plan("GH", "桂花新村社区", "Guihua Xincun Community", "桂花新村", "桂花北院", "丝厂宿舍"),
+        _build_city_plan("YX", "银杏里社区", "Yinxingli Community", "银杏里", "银杏东里", "师范新村"),
+        _build_city_plan("SL", "石榴坊社区", "Shiliufang Community", "石榴坊", "石榴西坊", "酱园弄"),
+        CommunityPlan("XS", "estate", "新桑家园社区", "Xinsang Estate", (("新桑南区", 26), ("新桑北区", 24))),
     ),
 )
-COMMUNITIES: tuple[Plan, ...] = tuple(plan for row in reversed(GRID) for plan in row)
+COMMUNITIES: tuple[CommunityPlan, ...] = tuple(plan for row in reversed(GRID) for plan in row)
 PARTS_EN = {
     "北圩": "Beiwei",
     "南圩": "Nanwei",
@@ -120,7 +124,7 @@ class Building:
 
 
 @dataclass(frozen=True)
-class Part:
+class CompoundLayout:
     """The outline and buildings of a compound or hamlet."""
 
     name: str
@@ -129,30 +133,30 @@ class Part:
 
 
 @dataclass(frozen=True)
-class Area:
+class CommunityLayout:
     """A community's generated outline and compounds."""
 
-    plan: Plan
+    plan: CommunityPlan
     outline: Ring
-    parts: tuple[Part, ...]
+    parts: tuple[CompoundLayout, ...]
 
     @property
     def middle(self) -> Spot:
         """The centre point of the community's outline."""
-        return _average(self.outline)
+        return _compute_centre(self.outline)
 
 
 @dataclass(frozen=True)
 class Town:
     """The generated layout of the demo town: communities, canal, roads and bridges."""
 
-    areas: tuple[Area, ...]
+    areas: tuple[CommunityLayout, ...]
     canal: Ring
     roads: tuple[tuple[str, Ring], ...]
     bridges: tuple[tuple[str, Ring], ...]
     size: Spot = field(default=(COLUMNS[-1], ROWS[-1]))
 
-    def get_community_layout(self, code: str) -> Area:
+    def get_community_layout(self, code: str) -> CommunityLayout:
         """Return the layout of the community with the given code."""
         return next(area for area in self.areas if area.plan.code == code)
 
@@ -163,28 +167,28 @@ class Town:
         return ((0, 0), (width, 0), (width, height), (0, height))
 
 
-def lat_e7(spot: Spot) -> int:
+def compute_latitude_e7(spot: Spot) -> int:
     """Return the latitude of a point of the demo town in units of 1e-7 degree."""
     return CORNER_LAT_E7 + spot[1] * LAT_PER_KM // 1000
 
 
-def lon_e7(spot: Spot) -> int:
+def compute_longitude_e7(spot: Spot) -> int:
     """Return the longitude of a point of the demo town in units of 1e-7 degree."""
     return CORNER_LON_E7 + spot[0] * LON_PER_KM // 1000
 
 
-def draw(seed: int) -> Town:
+def generate_town_layout(seed: int) -> Town:
     """Generate the demo town's layout; the same seed always gives the same town."""
     chance = random.Random(f"{seed} town")  # noqa: S311
-    corner = {(c, r): _corner(c, r, chance) for r in range(len(ROWS)) for c in range(len(COLUMNS))}
+    corner = {(c, r): _jitter_grid_corner(c, r, chance) for r in range(len(ROWS)) for c in range(len(COLUMNS))}
     areas = []
     for r, row in enumerate(GRID):
         for c, plan in enumerate(row):
             quad = tuple(
-                _bank(corner[(c + right, r + up)], r + up, above=r > 0)
+                _offset_from_canal(corner[(c + right, r + up)], r + up, above=r > 0)
                 for right, up in ((0, 0), (1, 0), (1, 1), (0, 1))
             )
-            areas.append(Area(plan, quad, tuple(_parts(plan, quad, chance))))
+            areas.append(CommunityLayout(plan, quad, tuple(_generate_compounds(plan, quad, chance))))
     south = [(x, y - CANAL_HALF) for x, y in (corner[(c, 1)] for c in range(len(COLUMNS)))]
     north = [(x, y + CANAL_HALF) for x, y in (corner[(c, 1)] for c in range(len(COLUMNS)))]
     roads = [(name, tuple(corner[(c, r)] for r in range(len(ROWS)) if r != 0)) for c, name in enumerate(ROADS_UP)]
@@ -195,8 +199,8 @@ def draw(seed: int) -> Town:
         (name, ((x, y - 60), (x, y + 60)))
         for name, (x, y) in (
             ("荷塘桥", corner[(1, 1)]),
-            ("老石桥", _between(corner[(2, 1)], corner[(3, 1)])),
-            ("榆钱桥", _between(corner[(3, 1)], corner[(4, 1)])),
+            ("老石桥", _compute_midpoint(corner[(2, 1)], corner[(3, 1)])),
+            ("榆钱桥", _compute_midpoint(corner[(3, 1)], corner[(4, 1)])),
             ("柳浦大桥", corner[(4, 1)]),
         )
     ]
@@ -204,7 +208,7 @@ def draw(seed: int) -> Town:
     return Town(tuple(areas), (*south, *reversed(north)), tuple(roads), tuple(bridges))
 
 
-def _corner(column: int, row: int, chance: random.Random) -> Spot:
+def _jitter_grid_corner(column: int, row: int, chance: random.Random) -> Spot:
     x, y = COLUMNS[column], ROWS[row]
     across, up = chance.randint(-70, 70), chance.randint(-70, 70)
     inside = 0 < column < len(COLUMNS) - 1, 0 < row < len(ROWS) - 1
@@ -212,22 +216,22 @@ def _corner(column: int, row: int, chance: random.Random) -> Spot:
     return x + across * inside[0], y + up * inside[1]
 
 
-def _bank(spot: Spot, row: int, *, above: bool) -> Spot:
+def _offset_from_canal(spot: Spot, row: int, *, above: bool) -> Spot:
     """Move a corner that lies on the canal back to the bank."""
     if row != 1:
         return spot
     return spot[0], spot[1] + (CANAL_HALF if above else -CANAL_HALF)
 
 
-def _between(one: Spot, other: Spot) -> Spot:
+def _compute_midpoint(one: Spot, other: Spot) -> Spot:
     return (one[0] + other[0]) // 2, (one[1] + other[1]) // 2
 
 
-def _average(ring: Ring) -> Spot:
+def _compute_centre(ring: Ring) -> Spot:
     return sum(x for x, _ in ring) // len(ring), sum(y for _, y in ring) // len(ring)
 
 
-def inside_of(quad: Ring, across: int, up: int) -> Spot:
+def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
     """Return the point at `across` and `up` thousandths of a quadrilateral, by bilinear interpolation."""
     (ax, ay), (bx, by), (cx, cy), (dx, dy) = quad
     low = (ax * (1000 - across) + bx * across, ay * (1000 - across) + by * across)
@@ -238,13 +242,14 @@ def inside_of(quad: Ring, across: int, up: int) -> Spot:
     )
 
 
-def _parts(plan: Plan, quad: Ring, chance: random.Random) -> Iterator[Part]:
+def _generate_compounds(plan: CommunityPlan, quad: Ring, chance: random.Random) -> Iterator[CompoundLayout]:
     number, width = 0, 940 // len(plan.parts)
     for index, (name, count) in enumerate(plan.parts):
         left, right = 40 + index * width, 30 + (index + 1) * width
         low, high = (250, 750) if plan.village else (60, 940)
         outline = tuple(
-            inside_of(quad, across, up) for across, up in ((left, low), (right, low), (right, high), (left, high))
+            interpolate_point(quad, across, up)
+            for across, up in ((left, low), (right, low), (right, high), (left, high))
         )
         across = 2 if plan.village else 4
         down = -(-count // across)
@@ -253,9 +258,9 @@ def _parts(plan: Plan, quad: Ring, chance: random.Random) -> Iterator[Part]:
             number += 1
             x = left + (right - left) * (2 * (place % across) + 1) // (2 * across)
             y = high - (high - low) * (2 * (place // across) + 1) // (2 * down)
-            spot = inside_of(quad, x, y)
+            spot = interpolate_point(quad, x, y)
             shake = 25 if plan.village else 5
             buildings.append(
                 Building(number, (spot[0] + chance.randint(-shake, shake), spot[1] + chance.randint(-shake, shake)))
             )
-        yield Part(name, outline, tuple(buildings))
+        yield CompoundLayout(name, outline, tuple(buildings))

@@ -10,21 +10,21 @@ from pathlib import Path
 from mulin.apps.press.actions import methods
 from mulin.apps.press.rules.methods import parse_method_card
 from mulin.core.records.days import start_of_day
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
 FILE = Path(__file__).with_suffix(".toml")
 AT = timedelta(minutes=640)
 
 
-def live(stage: Stage) -> Iterator[datetime]:
+def seed_working_methods(stage: DemoContext) -> Iterator[datetime]:
     """Write or adapt and then publish each working method on its day, as the community's secretary."""
     numbers: dict[str, str] = {}
     for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
         code, card, now = (
             said["community"],
             parse_method_card(said),
-            start_of_day(day_of(stage.today, said["day"])) + AT,
+            start_of_day(get_demo_date(stage.today, said["day"])) + AT,
         )
         yield now
         by, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]

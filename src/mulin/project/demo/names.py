@@ -10,7 +10,7 @@ SURNAMES = (
     ("顾侯邵孟龙万段雷钱汤", 2), ("尹黎易常武乔贺赖龚文", 2), ("庞樊兰殷施陶洪翟安颜", 1), ("倪严牛温芦季俞章鲁葛", 1),
     ("凤荷竺茅屠裘诸虞宓厉", 1),
 )  # fmt: skip
-DOUBLE = ("欧阳", "上官", "司徒", "诸葛", "东方", "皇甫")
+TWO_CHARACTER_SURNAMES = ("欧阳", "上官", "司徒", "诸葛", "东方", "皇甫")
 WOMEN = {
     1920: "秀英 桂兰 素珍 阿毛 宝娣 招弟 杏花 银妹 桂英 玉梅 巧云 根娣 月娥 小妹 翠珍 彩娣 阿凤 金妹 菊仙 荷英",
     1950: "秀兰 建华 爱珍 国英 红梅 丽华 美娟 桂芳 玉兰 凤英 惠芬 春香 林娣 雅琴 佩芳 水仙 文娟 彩虹 菊芬 爱莲",
@@ -38,7 +38,7 @@ MINORITY = (
 )
 
 
-class Names:
+class NameGenerator:
     """A generator of random Chinese personal names."""
 
     def __init__(self, chance: random.Random) -> None:
@@ -49,7 +49,7 @@ class Names:
     def pick_surname(self) -> str:
         """Pick a random surname; one in 120 has two characters."""
         if self.chance.random() < 1 / 120:
-            return self.chance.choice(DOUBLE)
+            return self.chance.choice(TWO_CHARACTER_SURNAMES)
         return self.chance.choices(self.signs, self.weights)[0]
 
     def pick_given_name(self, born: int, *, woman: bool) -> str:

@@ -22,7 +22,7 @@ QUARTERS, QUARTER = 4, timedelta(days=91)
 JOB = "demo.newspaper"
 
 
-def print_quarters(site: str, quarters: int) -> bool:
+def print_quarterly_issues(site: str, quarters: int) -> bool:
     """Print an issue for each recent quarter that has none; return False if the demo has no history."""
     place = find_subdistrict()
     last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
@@ -36,33 +36,33 @@ def print_quarters(site: str, quarters: int) -> bool:
     for back in reversed(range(quarters)):
         until = last - back * QUARTER
         if all(abs(to_local_date(until) - day) > QUARTER / 2 for day in days):
-            _print(place, site, until)
+            _print_backdated_issue(place, site, until)
     return True
 
 
-def printed(site: str) -> str:
+def print_year_of_issues(site: str) -> str:
     """Print all four quarterly issues and return a message saying where to read them."""
-    if not print_quarters(site, QUARTERS):
+    if not print_quarterly_issues(site, QUARTERS):
         return "还没有可以登的事。 There is nothing to tell yet."
     return f"印好了四期{NAME}： {site}/newspaper/  Four issues are printed."
 
 
-def ask_for_issue(port: int) -> None:
+def enqueue_latest_issue(port: int) -> None:
     """Queue a job that prints the latest newspaper issue, unless an issue has been printed already."""
     if not Issue.objects.exclude(printed_at=None).exists():
         jobs.enqueue_job(JOB, by=SYSTEM, now=timezone.now(), key=JOB, facts={"port": port})
 
 
-def _print_latest(work: JobRun) -> None:
+def _print_latest_issue(work: JobRun) -> None:
     with work.held():
-        print_quarters(f"http://127.0.0.1:{work.facts['port']}", 1)
+        print_quarterly_issues(f"http://127.0.0.1:{work.facts['port']}", 1)
 
 
-def register() -> None:
-    jobs.register(JOB, _print_latest, title=_("排印演示用的社区报"), attempts=2)
+def register_newspaper_job() -> None:
+    jobs.register(JOB, _print_latest_issue, title=_("排印演示用的社区报"), attempts=2)
 
 
-def _print(place: Place, site: str, until: datetime) -> None:
+def _print_backdated_issue(place: Place, site: str, until: datetime) -> None:
     """Lay out and print one newspaper issue as it would have been made at `until`."""
     shape = IssueSettings(name=NAME, day=to_local_date(until), motto=MOTTO, leaflet=True)
     issue = issues.create_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)

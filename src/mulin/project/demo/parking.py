@@ -22,18 +22,24 @@ from mulin.core.records.days import start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo.cast import CALLBACK
-from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
-from mulin.project.demo.pictures import photo
-from mulin.project.demo.schedule import day_of
+from mulin.project.demo.gathering import (
+    NEXT_MORNING,
+    NOTICE_LOCATION,
+    MeetingSeeder,
+    get_demo_evening,
+    sample_adult_residents,
+)
+from mulin.project.demo.pictures import get_demo_photo
+from mulin.project.demo.schedule import get_demo_date
 from mulin.project.demo.stories import BadStory, Story
-from mulin.project.demo.telling import Stage, number_of
+from mulin.project.demo.telling import DemoContext, get_story_number
 
 STORY, XZ = "estate-parking", "XZ"
 TALK, HEARING, FIRST, SECOND, POSTED, IN_FORCE, APPRAISAL = 109, 122, 130, 137, 138, 154, 177  # days of the year
 MEMBERS, FIRST_CAME, LEFT = 21, 15, 2  # two thirds of twenty-one are fourteen
-CALLS = 10  # that are typed in together
+CALLS_PER_BATCH = 10  # that are typed in together
 
-TALKED = (
+TALK_SPEECHES = (
     ("for", "三百二十个位子，九百辆车，谁都没有错，错在加起来。"),
     ("against", "没有车的人说，绿地是交了钱的，不能一夜变成车位。"),
     ("ask", "开三轮的问，三轮算不算车，满场安静了一下，都说算。"),
@@ -55,7 +61,7 @@ DEBATE = (
 )
 
 
-class Owed(NamedTuple):
+class DutySpec(NamedTuple):
     """A unit's promise in the parking story: days until due, days taken, result text and photo caption."""
 
     unit: str
@@ -67,7 +73,7 @@ class Owed(NamedTuple):
 
 
 DUTIES = (
-    Owed(
+    DutySpec(
         "XZ:property",
         "从大门到最远一幢刷红线，装两处拖车提示牌",
         9,
@@ -75,7 +81,7 @@ DUTIES = (
         "红线一千一百米刷完，提示牌立好。",
         "弯弯的一道红线",
     ),
-    Owed(
+    DutySpec(
         "XZ:committee",
         "办好头一次抽签，贴出名单和下一次的日子",
         12,
@@ -83,7 +89,7 @@ DUTIES = (
         "三百七十二个号当众抽完，名单贴满一面墙。",
         "抽签箱",
     ),
-    Owed(
+    DutySpec(
         "street:construction",
         "外场铺石子、装灯，安排夜里值守",
         14,
@@ -92,7 +98,7 @@ DUTIES = (
         "石子地上停进第一排车",
     ),
 )
-AGAIN = Owed(
+DUTY_AFTER_REOPENING = DutySpec(
     "street:office",
     "从外场到一期的围墙上开一道小门，路上加四盏灯",
     13,
@@ -102,25 +108,25 @@ AGAIN = Owed(
 )
 
 
-def _at(stage: Stage, day: int, minutes: int) -> datetime:
-    return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
+def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
 
 
-def live(stage: Stage, story: Story) -> Iterator[datetime]:
+def seed_parking_story(stage: DemoContext, story: Story) -> Iterator[datetime]:
     """Seed the meetings, duties and assessments that follow the forty parking complaints."""
-    yield evening(stage, TALK) - timedelta(days=3, hours=2)
-    matter = number_of(STORY)
-    yield from _talk(stage, matter)
-    hearing = Gathering(stage, XZ, evening(stage, HEARING))
-    yield from _hearing(stage, hearing, matter)
-    council = Gathering(stage, XZ, evening(stage, FIRST))
-    yield from _council(stage, council, matter)
-    yield from _done(stage, matter)
-    yield from _appraised(stage, story, matter)
+    yield get_demo_evening(stage, TALK) - timedelta(days=3, hours=2)
+    matter = get_story_number(STORY)
+    yield from _seed_parking_talk(stage, matter)
+    hearing = MeetingSeeder(stage, XZ, get_demo_evening(stage, HEARING))
+    yield from _seed_parking_hearing(stage, hearing, matter)
+    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, FIRST))
+    yield from _seed_parking_council(stage, council, matter)
+    yield from _seed_duty_deliveries(stage, matter)
+    yield from _seed_appraisal_meeting(stage, story, matter)
 
 
-def _talk(stage: Stage, matter: str) -> Iterator[datetime]:
-    talk = Gathering(stage, XZ, evening(stage, TALK))
+def _seed_parking_talk(stage: DemoContext, matter: str) -> Iterator[datetime]:
+    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK))
     now = talk.begins - timedelta(days=3, hours=2)
     talk.create_meeting("talk", "停车，先把话说完", now)
     with talk.batch_writes(now):
@@ -132,10 +138,10 @@ def _talk(stage: Stage, matter: str) -> Iterator[datetime]:
     yield (now := talk.begins - timedelta(days=1))
     talk.answer_invitations(now)
     yield (now := talk.begins - timedelta(minutes=10))
-    seats = talk.sign_in_attendees(neighbours(stage, XZ, 18, "parking talk"), now)
+    seats = talk.sign_in_attendees(sample_adult_residents(stage, XZ, 18, "parking talk"), now)
     yield (now := talk.begins)
     talk.open_meeting_session(now)
-    for seat, (side, gist) in zip(seats, TALKED, strict=False):
+    for seat, (side, gist) in zip(seats, TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=4))
         talk.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=20))
@@ -148,9 +154,9 @@ def _talk(stage: Stage, matter: str) -> Iterator[datetime]:
     talk.post_drafted_minutes(now)
 
 
-def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime]:
+def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: str) -> Iterator[datetime]:
     """Seed a hearing of twelve representatives in which every opinion gets a reasoned answer."""
-    people = neighbours(stage, XZ, 12, "parking hearing")
+    people = sample_adult_residents(stage, XZ, 12, "parking hearing")
     yield (now := hearing.begins - timedelta(days=8))
     hearing.create_meeting("hearing", "香樟家园停车办法听证会", now)
     with hearing.batch_writes(now):
@@ -178,7 +184,7 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
     with hearing.batch_writes(now):
         hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
         hearing.close_meeting(now)
-    yield (now := _at(stage, HEARING + 2, 600))
+    yield (now := _get_demo_datetime(stage, HEARING + 2, 600))
     with hearing.batch_writes(now):
         for opinion, answer, reason in given:
             room.answer_opinion(
@@ -188,9 +194,9 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
     stage.done += 2 * len(given) + 1
 
 
-def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime]:
+def _seed_parking_council(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
     """Seed a council that loses its quorum at 19:42 and passes the motion a week later."""
-    members = neighbours(stage, XZ, MEMBERS, "parking council")
+    members = sample_adult_residents(stage, XZ, MEMBERS, "parking council")
     yield (now := council.begins - timedelta(days=4))
     council.create_meeting("council", "香樟家园停车议事会", now)
     with council.batch_writes(now):
@@ -207,16 +213,16 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     seats = council.sign_in_attendees(members[:FIRST_CAME], now)
     yield council.begins
     council.open_meeting_session(council.begins)
-    motion = yield from _debated(stage, council, seats)
+    motion = yield from _seed_motion_debate(stage, council, seats)
     lost = council.begins + timedelta(minutes=42)
     yield lost
     for seat in seats[-LEFT:]:
         meetings.sign_out_attendee(number=council.number, seat=seat, by=council.by, now=lost)
     yield (now := lost + timedelta(minutes=2))
-    _refused(council, motion, now)
+    _expect_quorum_refusal(council, motion, now)
     meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
-    yield (now := _at(stage, FIRST + 1, 560))
-    council.begins = evening(stage, SECOND)
+    yield (now := _get_demo_datetime(stage, FIRST + 1, 560))
+    council.begins = get_demo_evening(stage, SECOND)
     council.announce_meeting(
         "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
     )
@@ -232,10 +238,12 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
         )
         council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
         council.close_meeting(now + timedelta(minutes=2))
-    yield from _resolved(stage, council, motion, matter)
+    yield from _seed_parking_resolution(stage, council, motion, matter)
 
 
-def _debated(stage: Stage, council: Gathering, seats: list[UUID]) -> Generator[datetime, None, UUID]:
+def _seed_motion_debate(
+    stage: DemoContext, council: MeetingSeeder, seats: list[UUID]
+) -> Generator[datetime, None, UUID]:
     """Move, second and debate the parking motion, close the debate and return the motion's UUID."""
     number, by, now = council.number, council.by, council.begins + timedelta(minutes=6)
     yield now
@@ -250,7 +258,7 @@ def _debated(stage: Stage, council: Gathering, seats: list[UUID]) -> Generator[d
     return motion
 
 
-def _refused(council: Gathering, motion: UUID, now: datetime) -> None:
+def _expect_quorum_refusal(council: MeetingSeeder, motion: UUID, now: datetime) -> None:
     """Try to count the vote without a quorum, and fail the build unless the refusal names 19:42."""
     try:
         room.record_vote_count(
@@ -263,45 +271,47 @@ def _refused(council: Gathering, motion: UUID, now: datetime) -> None:
         raise BadStory("the quorum was lost, and yet it was counted")
 
 
-def _resolved(stage: Stage, council: Gathering, motion: UUID, matter: str) -> Iterator[datetime]:
+def _seed_parking_resolution(
+    stage: DemoContext, council: MeetingSeeder, motion: UUID, matter: str
+) -> Iterator[datetime]:
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by, groups = council.by, stage.cast.groups
-    yield (now := _at(stage, POSTED, 590))
+    yield (now := _get_demo_datetime(stage, POSTED, 590))
     row = room.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = row.thread.number
     for owed in DUTIES:
-        due = day_of(stage.today, IN_FORCE + owed.days)
+        due = get_demo_date(stage.today, IN_FORCE + owed.days)
         room.add_duty(number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now)
-    room.post_resolution(number=number, where=WALL, by=by, now=now)
+    room.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
-    yield (now := _at(stage, IN_FORCE, 570))
+    yield (now := _get_demo_datetime(stage, IN_FORCE, 570))
     room.put_resolution_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
 
 
-def _done(stage: Stage, matter: str) -> Iterator[datetime]:
+def _seed_duty_deliveries(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Deliver the resolution's three duties, two on time and one late."""
     for owed in DUTIES:
-        yield (now := _at(stage, IN_FORCE + owed.took, 900))
-        _deliver(stage, matter, owed, now)
+        yield (now := _get_demo_datetime(stage, IN_FORCE + owed.took, 900))
+        _deliver_duty(stage, matter, owed, now)
 
 
-def _deliver(stage: Stage, matter: str, owed: Owed, now: datetime) -> None:
+def _deliver_duty(stage: DemoContext, matter: str, owed: DutySpec, now: datetime) -> None:
     answering.deliver_commitment(
         number=matter,
         commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
         text=owed.text,
-        photos=[Photo(photo(owed.shown, STORY), owed.shown)],
+        photos=[Photo(get_demo_photo(owed.shown, STORY), owed.shown)],
         by=stage.cast.get_unit_responder(stage.cast.groups[owed.unit], 0),
         now=now,
     )
     stage.done += 1
 
 
-def _appraised(stage: Stage, story: Story, matter: str) -> Iterator[datetime]:
+def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> Iterator[datetime]:
     """Seed the appraisal at which residents rate one duty unsolved, which reopens the matter a level higher."""
     people = [stage.get_speaker(said) for said in (story.first, *story.also)]
-    meeting = Gathering(stage, XZ, evening(stage, APPRAISAL))
+    meeting = MeetingSeeder(stage, XZ, get_demo_evening(stage, APPRAISAL))
     yield (now := meeting.begins - timedelta(days=3, hours=1))
     meeting.create_meeting("appraisal", "停车办法，说的人来评", now)
     with meeting.batch_writes(now):
@@ -321,19 +331,19 @@ def _appraised(stage: Stage, story: Story, matter: str) -> Iterator[datetime]:
     with meeting.batch_writes(now):
         for index, seat in enumerate(seats):
             lit = index % 3 == 0  # a third of them have light enough
-            _says_of(meeting, seat, duties[2], lit, now)
+            _record_duty_appraisal(meeting, seat, duties[2], lit, now)
         for duty in duties[:2]:
             for seat in seats[:3]:
-                _says_of(meeting, seat, duty, True, now)
+                _record_duty_appraisal(meeting, seat, duty, True, now)
     yield (now := now + timedelta(minutes=6))
     meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
     meeting.close_meeting(now)
     yield (now := meeting.begins + NEXT_MORNING)
     meeting.post_drafted_minutes(now)
-    yield from _solved(stage, matter, len(people))
+    yield from _seed_final_fix(stage, matter, len(people))
 
 
-def _says_of(meeting: Gathering, seat: UUID, duty: Duty, solved: bool, now: datetime) -> None:  # noqa: FBT001
+def _record_duty_appraisal(meeting: MeetingSeeder, seat: UUID, duty: Duty, solved: bool, now: datetime) -> None:  # noqa: FBT001
     room.record_appraisal(
         number=meeting.number,
         item=1,
@@ -348,22 +358,24 @@ def _says_of(meeting: Gathering, seat: UUID, duty: Duty, solved: bool, now: date
     meeting.stage.done += 1
 
 
-def _solved(stage: Stage, matter: str, voices: int) -> Iterator[datetime]:
+def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
     """Seed the office's new gate in the wall, and call-backs in which most residents rate it solved."""
-    yield (now := _at(stage, APPRAISAL + 11, 620))
-    due = day_of(stage.today, APPRAISAL + 11 + AGAIN.days)
-    answering.make_commitment(number=matter, what=AGAIN.what, due=due, by=stage.cast.get_office_member(0), now=now)
-    yield (now := _at(stage, APPRAISAL + 11 + AGAIN.took, 950))
-    _deliver(stage, matter, AGAIN, now)
-    now = _at(stage, APPRAISAL + 12 + AGAIN.took, 540)
+    yield (now := _get_demo_datetime(stage, APPRAISAL + 11, 620))
+    due = get_demo_date(stage.today, APPRAISAL + 11 + DUTY_AFTER_REOPENING.days)
+    answering.make_commitment(
+        number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
+    )
+    yield (now := _get_demo_datetime(stage, APPRAISAL + 11 + DUTY_AFTER_REOPENING.took, 950))
+    _deliver_duty(stage, matter, DUTY_AFTER_REOPENING, now)
+    now = _get_demo_datetime(stage, APPRAISAL + 12 + DUTY_AFTER_REOPENING.took, 540)
     by = stage.cast.viewers[CALLBACK]
-    for first in range(0, voices, CALLS):
-        yield (now := now + CALLS * timedelta(minutes=11))
+    for first in range(0, voices, CALLS_PER_BATCH):
+        yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))
         with write_to_register(by=by, now=now):
-            for index in range(first, min(first + CALLS, voices)):
+            for index in range(first, min(first + CALLS_PER_BATCH, voices)):
                 solved = index % 9 != 4
                 judging.record_evaluation(
-                    voice=number_of(STORY, index),
+                    voice=get_story_number(STORY, index),
                     heard=True,
                     solved=solved,
                     satisfied=4 if solved else 3,

@@ -21,10 +21,10 @@ from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.core.typed.identity_numbers import compute_identity_check_digit
 from mulin.project.demo.layout import COMMUNITIES
 from mulin.project.demo.names import MEN, MINORITY, WOMEN
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.telling import DemoContext
 
-DISTRICT, SHOWN = "990101", "GH"
-_HERS, _HIS = (Counter("".join(names.values())) for names in (WOMEN, MEN))
+DISTRICT, SHOWCASE_COMMUNITY = "990101", "GH"
+_FEMALE_NAME_CHARACTERS, _MALE_NAME_CHARACTERS = (Counter("".join(names.values())) for names in (WOMEN, MEN))
 _ETHNICITIES = dict(zip(MINORITY, ("维吾尔族",) * 3 + ("藏族",) * 2 + ("蒙古族",) * 2 + ("维吾尔族",), strict=True))
 _HOMETOWNS = ("云岭省青溪县石桥镇", "江原省柳河县双井乡", "南泽省平湾市白沙镇")  # invented
 _UPDATE = (
@@ -35,11 +35,11 @@ _UPDATE = (
 
 def _guess_sex(name: str) -> str:
     """Guess a sex from the characters of a given name; some stay unknown, as on a real roll."""
-    leaning = sum(_HERS[sign] - _HIS[sign] for sign in name[1:])
+    leaning = sum(_FEMALE_NAME_CHARACTERS[sign] - _MALE_NAME_CHARACTERS[sign] for sign in name[1:])
     return "" if not leaning or name in MINORITY else Sex.FEMALE if leaning > 0 else Sex.MALE
 
 
-def _choose_relation(person: Person, home: Sequence[Person], year: int) -> str:
+def _choose_relation_to_head(person: Person, home: Sequence[Person], year: int) -> str:
     head = home[0]
     if person is head:
         return Relation.HEAD
@@ -58,7 +58,7 @@ def _choose_relation(person: Person, home: Sequence[Person], year: int) -> str:
     return Relation.OTHER_KIN if before.sex == person.sex else in_law
 
 
-def _describe_home(home: Sequence[Person], kind: str, today: date, chance: random.Random) -> None:
+def _set_household_details(home: Sequence[Person], kind: str, today: date, chance: random.Random) -> None:
     ages = [today.year - (one.birth_year or 0) for one in home]
     rents = kind != "city" and all(18 <= age <= 50 for age in ages) and chance.random() < 0.6
     hometown = chance.choice(_HOMETOWNS) if rents else ""
@@ -68,13 +68,13 @@ def _describe_home(home: Sequence[Person], kind: str, today: date, chance: rando
         # Who is about 18 may have been entered as a voter by her year alone.
         if person.birth_year and age not in {0, 17, 18, 19} and chance.random() < 0.97:
             person.birth_date = date(person.birth_year, 1, 1) + timedelta(days=chance.randrange(365))
-        person.relation = _choose_relation(person, home, today.year)
+        person.relation = _choose_relation_to_head(person, home, today.year)
         person.ethnicity = _ETHNICITIES.get(person.name, "汉族" if age >= 60 or rents else "")
         person.hukou_kind = HukouKind.NEWCOMER if rents else HukouKind.RURAL if kind == "village" else HukouKind.LOCAL
         person.hukou_address = hometown
 
 
-def _draw_marks(home: Sequence[Person], kind: str, year: int, chance: random.Random) -> Iterator[Mark]:
+def _generate_resident_marks(home: Sequence[Person], kind: str, year: int, chance: random.Random) -> Iterator[Mark]:
     is_poor = home[0].hukou_kind != HukouKind.NEWCOMER and chance.random() < 0.03
     lost_land = kind in {"estate", "village"} and home[0].hukou_kind != HukouKind.NEWCOMER and chance.random() < 0.2
     for person in home:
@@ -91,7 +91,7 @@ def _draw_marks(home: Sequence[Person], kind: str, year: int, chance: random.Ran
             yield Mark(person=person, kind=code, value=value)
 
 
-def _list_numbers(people: Sequence[Person], now: datetime, by: str) -> Iterator[IdentityNumber]:
+def _generate_identity_numbers(people: Sequence[Person], now: datetime, by: str) -> Iterator[IdentityNumber]:
     born = Counter[date]()
     for person in people:
         if person.birth_date and person.sex:
@@ -102,35 +102,39 @@ def _list_numbers(people: Sequence[Person], now: datetime, by: str) -> Iterator[
             yield encryption.encrypt_identity_number(row, first + compute_identity_check_digit(first))
 
 
-def _add_own_kind(stage: Stage, now: datetime) -> MarkKind:
+def _create_local_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
     then = now - timedelta(days=340)
     kind = propose_mark_kind(
-        place=stage.ground.communities[SHOWN],
+        place=stage.ground.communities[SHOWCASE_COMMUNITY],
         name="空巢",
         purpose="子女不在身边的老两口，节日和极端天气时安排探访",
         ground="居民委员会组织法第十条",
         months=12,
-        by=stage.cast.get_worker(SHOWN, 0),
+        by=stage.cast.get_worker(SHOWCASE_COMMUNITY, 0),
         now=then,
     )
     approve_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
     return kind
 
 
-def insert(stage: Stage, *, seed: int, now: datetime) -> None:
+def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
     """Give the demo's residents personal details and marks, and identity numbers where forms need them."""
     today, chance = stage.today, random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
-    plans, own = {plan.code: plan for plan in COMMUNITIES}, _add_own_kind(stage, now)
+    plans, own = {plan.code: plan for plan in COMMUNITIES}, _create_local_mark_kind(stage, now)
     homes: dict[int, list[Person]] = defaultdict(list)
     for person in Person.objects.filter(left_on=None).exclude(household=None).order_by("pk"):
         homes[person.household_id or 0].append(person)
     marks: list[Mark] = []
     for home in homes.values():
         code = home[0].place_path.split("/")[1]
-        _describe_home(home, plans[code].kind, today, chance)
-        drawn = list(_draw_marks(home, plans[code].kind, today.year, chance))
+        _set_household_details(home, plans[code].kind, today, chance)
+        drawn = list(_generate_resident_marks(home, plans[code].kind, today.year, chance))
         is_couple = [one.relation for one in home] == [Relation.HEAD, Relation.SPOUSE]
-        if code == SHOWN and is_couple and all((one.birth_year or today.year) < today.year - 70 for one in home):
+        if (
+            code == SHOWCASE_COMMUNITY
+            and is_couple
+            and all((one.birth_year or today.year) < today.year - 70 for one in home)
+        ):
             drawn += [Mark(person=one, kind=own.code) for one in home]
         for mark in drawn:
             checked_on = today - timedelta(days=chance.randint(5, 300))
@@ -138,10 +142,10 @@ def insert(stage: Stage, *, seed: int, now: datetime) -> None:
                 mark, mark_kinds.BUILTIN_KINDS.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on
             )
         marks += drawn
-    shown, alone = stage.ground.communities[SHOWN].path, mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
+    shown, alone = stage.ground.communities[SHOWCASE_COMMUNITY].path, mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     for mark in [one for one in marks if one.kind == alone.code and one.person.place_path.startswith(shown)][:3]:
         set_mark_checked(
-            mark, alone, stage.cast.get_worker(SHOWN, 0), today - timedelta(days=359)
+            mark, alone, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)
         )  # due within the week
     people = [person for home in homes.values() for person in home]
     rows = [
@@ -163,4 +167,4 @@ def insert(stage: Stage, *, seed: int, now: datetime) -> None:
         if (one.pk in marked or one.hukou_address or (one.birth_year or today.year) <= today.year - 60)
         and chance.random() < 0.95
     ]
-    IdentityNumber.objects.bulk_create(_list_numbers(asked, now, stage.cast.get_office_member(0).ref))
+    IdentityNumber.objects.bulk_create(_generate_identity_numbers(asked, now, stage.cast.get_office_member(0).ref))

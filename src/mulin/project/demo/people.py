@@ -15,12 +15,12 @@ from types import MappingProxyType
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.normal import build_name_key
-from mulin.project.demo.layout import COMMUNITIES, Area, Town
-from mulin.project.demo.names import Names
-from mulin.project.demo.neighbourhood import Ground, add_doors
-from mulin.project.demo.stories import Said
+from mulin.project.demo.layout import COMMUNITIES, CommunityLayout, Town
+from mulin.project.demo.names import NameGenerator
+from mulin.project.demo.neighbourhood import DemoPlaces, create_door_places
+from mulin.project.demo.stories import StoryVoice
 
-SHARES = {"XZ": 12, "XS": 8, "LP": 8, "YQ": 6, "HB": 6, "HT": 5, "ZW": 4, "LJ": 4, "CP": 3}  # others 7 each
+POPULATION_WEIGHTS = {"XZ": 12, "XS": 8, "LP": 8, "YQ": 6, "HB": 6, "HT": 5, "ZW": 4, "LJ": 4, "CP": 3}  # others 7 each
 NAMESAKES = ("王秀英", "陈建国", "李桂兰", "张志强", "周素珍", "沈阿毛")
 # (weight, years of birth of those in the household counted back from now; a range each)
 OLD_PAIR = ((66, 92), (64, 90))
@@ -31,7 +31,7 @@ THREE_AGES = ((64, 84), (36, 56), (34, 54), (2, 20))
 FULL = ((65, 86), (63, 84), (38, 56), (36, 54), (8, 22))
 NEWCOMERS = ((20, 45), (19, 43))
 SHARED_ROOM = ((18, 40), (18, 42), (19, 50))
-TYPES = {
+HOUSEHOLD_TYPES = {
     "city": ((OLD_PAIR, 24), (OLD_ALONE, 20), (COUPLE, 20), (PARENTS, 20), (THREE_AGES, 16)),
     "estate": ((OLD_PAIR, 18), (OLD_ALONE, 8), (COUPLE, 16), (PARENTS, 22), (FULL, 20), (NEWCOMERS, 16)),
     "village": ((OLD_PAIR, 30), (OLD_ALONE, 18), (THREE_AGES, 22), (FULL, 14), (NEWCOMERS, 16)),
@@ -40,7 +40,7 @@ TYPES = {
 
 
 @dataclass(frozen=True)
-class Resident:
+class PlannedResident:
     """An invented resident who has not been saved as a `Person` yet."""
 
     community: str
@@ -49,38 +49,38 @@ class Resident:
     born: int | None
 
 
-def plan(
+def generate_households(
     town: Town,
-    speakers: Sequence[Said],
+    speakers: Sequence[StoryVoice],
     *,
     residents: int,
     seed: int,
     year: int,
     visited: Mapping[str, Sequence[str]] = MappingProxyType({}),
-) -> list[list[Resident]]:
+) -> list[list[PlannedResident]]:
     """Generate households: those named in the stories, then random ones until there are enough residents.
 
     The doors listed in `visited` always get an older couple.
     """
-    told: dict[tuple[str, str], list[Resident]] = {}
+    told: dict[tuple[str, str], list[PlannedResident]] = {}
     for said in speakers:
         home = told.setdefault((said.community, said.door), [])
         if said.speaker not in {person.name for person in home}:
-            home.append(Resident(said.community, said.door, said.speaker, said.born))
+            home.append(PlannedResident(said.community, said.door, said.speaker, said.born))
     households = list(told.values())
     left = residents - sum(len(home) for home in households)
-    weights = {plan.code: SHARES.get(plan.code, 7) for plan in COMMUNITIES}
+    weights = {plan.code: POPULATION_WEIGHTS.get(plan.code, 7) for plan in COMMUNITIES}
     for area in town.areas:
         code = area.plan.code
         wanted = left * weights[code] // sum(weights.values())
         taken = {door for community, door in told if community == code}
         old = [door for door in dict.fromkeys(visited.get(code, ())) if door not in taken]
         chance = random.Random(f"{seed} people {code}")  # noqa: S311 - a made-up town
-        households += _fill(area, wanted, taken=taken, old=old, chance=chance, year=year)
+        households += _generate_community_households(area, wanted, taken=taken, old=old, chance=chance, year=year)
     return households
 
 
-def _doors(area: Area, people: int, taken: set[str], chance: random.Random) -> Iterator[str]:
+def _generate_free_doors(area: CommunityLayout, people: int, taken: set[str], chance: random.Random) -> Iterator[str]:
     """Yield unused door numbers in random order, adding floors or houses until there are enough."""
     numbers = [building.number for part in area.parts for building in part.buildings]
     households = people // 2 + 10
@@ -100,16 +100,16 @@ def _doors(area: Area, people: int, taken: set[str], chance: random.Random) -> I
     yield from free
 
 
-def _fill(
-    area: Area, wanted: int, *, taken: set[str], old: list[str], chance: random.Random, year: int
-) -> Iterator[list[Resident]]:
-    names, count = Names(chance), 0
-    types, weights = zip(*TYPES[area.plan.kind], strict=True)
-    doors = _doors(area, wanted, taken.union(old), chance)
+def _generate_community_households(
+    area: CommunityLayout, wanted: int, *, taken: set[str], old: list[str], chance: random.Random, year: int
+) -> Iterator[list[PlannedResident]]:
+    names, count = NameGenerator(chance), 0
+    types, weights = zip(*HOUSEHOLD_TYPES[area.plan.kind], strict=True)
+    doors = _generate_free_doors(area, wanted, taken.union(old), chance)
     for name in NAMESAKES[: 2 if area.plan.village else 4] if wanted > 40 else ():
         for _ in range(2):  # two neighbours of one name: told apart by the door
             count += 1
-            yield [Resident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
+            yield [PlannedResident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
     while count < wanted:
         ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, wanted - count)]
         surname, home, door = names.pick_surname(), [], old.pop() if old else next(doors)
@@ -117,14 +117,18 @@ def _fill(
             born = year - chance.randint(youngest, oldest)
             woman = (place + (chance.random() < 0.5)) % 2 == 0
             own = surname if place == 0 or place >= len(ages) - (len(ages) > 2) else ""
-            home.append(Resident(area.plan.code, door, names.pick_full_name(born, woman=woman, surname=own), born))
+            home.append(
+                PlannedResident(area.plan.code, door, names.pick_full_name(born, woman=woman, surname=own), born)
+            )
         count += len(home)
         yield home
 
 
-def insert(ground: Ground, households: Sequence[Sequence[Resident]], *, now: datetime) -> dict[tuple[str, str], Person]:
+def create_demo_residents(
+    ground: DemoPlaces, households: Sequence[Sequence[PlannedResident]], *, now: datetime
+) -> dict[tuple[str, str], Person]:
     """Bulk-create doors, households and people; return the people by ("community door", name)."""
-    add_doors(ground, ((home[0].community, home[0].door) for home in households))
+    create_door_places(ground, ((home[0].community, home[0].door) for home in households))
     rows = [Household(door=ground.doors[(home[0].community, home[0].door)]) for home in households]
     Household.objects.bulk_create(rows, batch_size=2000)
     people: list[Person] = []

@@ -10,14 +10,14 @@ from PIL import Image, ImageDraw
 from mulin.project.demo.drawing import BLUE, GREEN, INK, MOSS, PAPER, SKIN, WARM, Brush
 
 SIDE = 960  # drawn three times as large as it is kept
-BEHIND = ("#e3ddcc", "#d9e4dc", "#eadfd0", "#dbe2e6")
+BACKGROUND_COLOURS = ("#e3ddcc", "#d9e4dc", "#eadfd0", "#dbe2e6")
 HAIR = ("#2b2724", "#3b322c", "#4a3f37", "#6f6a66")
 
 
-def face(name: str) -> bytes:
+def render_portrait(name: str) -> bytes:
     """Draw a JPEG portrait for a name; the same name always gives the same bytes."""
     chance = random.Random(f"face {name}")  # noqa: S311
-    image = Image.new("RGB", (SIDE, SIDE), chance.choice(BEHIND))
+    image = Image.new("RGB", (SIDE, SIDE), chance.choice(BACKGROUND_COLOURS))
     b = Brush(image, ImageDraw.Draw(image), chance)
     hair, middle, long = chance.choice(HAIR), SIDE / 2, chance.random() < 0.5
     if long:

@@ -16,12 +16,12 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.days import start_of_day
 from mulin.project.demo.cast import STEWARD
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.telling import DemoContext
 
-HOTLINE, GONE = "百果市民热线 · 小程序", "随手拍 · 试用"
+HOTLINE, REVOKED_KEY_NAME = "百果市民热线 · 小程序", "随手拍 · 试用"
 
 
-class Brought(NamedTuple):
+class Open311ReportSpec(NamedTuple):
     """A demo Open311 report: its age in days, community, content and the answer it gets."""
 
     days: int
@@ -33,10 +33,10 @@ class Brought(NamedTuple):
 
 
 REPORTS = (
-    Brought(
+    Open311ReportSpec(
         96, "GH", "clean", "菜场后门的泔水桶没有盖，苍蝇一团一团。", {}, "当天盖好了，环卫所以后每天傍晚来收一次。"
     ),
-    Brought(
+    Open311ReportSpec(
         31,
         "XZ",
         "utilities",
@@ -44,21 +44,21 @@ REPORTS = (
         {"supply": ["gas"]},
         "燃气公司一小时内到了，换了调压箱的垫圈。",
     ),
-    Brought(0, "GH", "shared", "新村北门进来第二盏路灯一闪一闪。", {"parts": ["lamp"]}),
+    Open311ReportSpec(0, "GH", "shared", "新村北门进来第二盏路灯一闪一闪。", {"parts": ["lamp"]}),
 )
 
 
-def _point(place: Place) -> Point | None:
+def _get_place_point(place: Place) -> Point | None:
     return None if place.lat_e7 is None or place.lon_e7 is None else (place.lon_e7, place.lat_e7)
 
 
-def live(stage: Stage, start: datetime, communities: set[str]) -> Iterator[datetime]:
+def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
     """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
     whole, steward = find_subdistrict(), stage.cast.viewers[STEWARD]
     if whole is None:
         return
     hotline = create_api_key(whole, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
-    trial = create_api_key(whole, name=GONE, scope=ApiKey.Scope.TEST, by=steward, now=start)
+    trial = create_api_key(whole, name=REVOKED_KEY_NAME, scope=ApiKey.Scope.TEST, by=steward, now=start)
     revoke_api_key(trial.row, whole, by=steward, now=start)
     stage.done += 3
     for report in REPORTS:
@@ -67,12 +67,12 @@ def live(stage: Stage, start: datetime, communities: set[str]) -> Iterator[datet
         home = stage.ground.communities[report.community]
         at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
         yield at
-        place, _sure = resolve_location(whole, point=_point(home), address=home.name, address_id="")
+        place, _sure = resolve_location(whole, point=_get_place_point(home), address=home.name, address_id="")
         sent = Open311Request(
             service_code=report.service_code,
             words=report.words,
             place=place,
-            point=_point(home),
+            point=_get_place_point(home),
             address=home.name,
             answers=report.answers,
             print=compute_request_fingerprint({"description": [report.words]}),

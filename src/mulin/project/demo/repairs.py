@@ -12,20 +12,26 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
 from mulin.core.records.days import to_local_date
-from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.gathering import (
+    NEXT_MORNING,
+    NOTICE_LOCATION,
+    MeetingSeeder,
+    get_demo_evening,
+    sample_adult_residents,
+)
+from mulin.project.demo.telling import DemoContext
 
 DAY, MONEY = 300, 600_000
 TITLE = "六千元先办哪几样"
 OPTIONS = "楼道扶手 2400\n凉亭补漏 3800\n晾衣架 1500\n乒乓球台 2800\n门口坡道 1800"
-SLIPS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", "2 3")
+TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", "2 3")
 
 
-def council(stage: Stage) -> Iterator[datetime]:
+def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     """Seed the repair budget council, from its notice to the finished work."""
-    held = Gathering(stage, "YX", evening(stage, DAY))
-    members, by = neighbours(stage, "YX", len(SLIPS), "repairs"), held.by
-    if len(members) < len(SLIPS):
+    held = MeetingSeeder(stage, "YX", get_demo_evening(stage, DAY))
+    members, by = sample_adult_residents(stage, "YX", len(TICKED_BALLOTS), "repairs"), held.by
+    if len(members) < len(TICKED_BALLOTS):
         return
     yield (now := held.begins - timedelta(days=5, hours=4))
     held.create_meeting("council", "今年的零修费怎么用", now)
@@ -51,7 +57,7 @@ def council(stage: Stage) -> Iterator[datetime]:
             now=now,
         )
         text = OptionBallotSummary(
-            TITLE, room.record_option_ballots(number=number, item=1, text="\n".join(SLIPS), by=by, now=now)
+            TITLE, room.record_option_ballots(number=number, item=1, text="\n".join(TICKED_BALLOTS), by=by, now=now)
         ).motion
         motion = room.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
         room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
@@ -64,7 +70,7 @@ def council(stage: Stage) -> Iterator[datetime]:
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
     room.add_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
-    room.post_resolution(number=decision, where=WALL, by=by, now=now)
+    room.post_resolution(number=decision, where=NOTICE_LOCATION, by=by, now=now)
     held.post_drafted_minutes(now)
     yield (now := now + timedelta(days=4))
     held.sign_minutes(seats, now)

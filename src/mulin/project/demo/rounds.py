@@ -20,20 +20,20 @@ from mulin.core.gate import Viewer
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.demo.cast import CALLBACK
-from mulin.project.demo.schedule import YEAR, day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import YEAR, get_demo_date
+from mulin.project.demo.telling import DemoContext
 
-RHYTHM, DAYS = 28, 3  # so no two visits of a pair are more than thirty days apart
+ROUND_INTERVAL_DAYS, DAYS = 28, 3  # so no two visits of a pair are more than thirty days apart
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
-FIRST_ROUND = LAST_ROUND - 12 * RHYTHM
-FORGOTTEN = 2  # pairs that are left out of the last round, and overdue today
+FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
+OVERDUE_PAIRS = 2  # pairs that are left out of the last round, and overdue today
 TRIES = 50  # to find hours at which every helper is free
 FOUND, MISSED = 0.15, 0.1  # of the rounds: a visit finds something; somebody is not at home
 
 Act = Callable[[datetime], object]
 
 
-def hours(today: date) -> list[tuple[str, datetime]]:
+def list_visit_times(today: date) -> list[tuple[str, datetime]]:
     """Return the possible visiting times of the next days, each with the code of its weekly time slot."""
     return [
         (code, datetime.combine(day, time(hour), ZONE))
@@ -44,10 +44,10 @@ def hours(today: date) -> list[tuple[str, datetime]]:
     ]
 
 
-class Rounds:
+class VisitScheduler:
     """A queue of timed demo actions, including the care visits that one worker arranges under a place."""
 
-    def __init__(self, stage: Stage, path: str, worker: Viewer) -> None:
+    def __init__(self, stage: DemoContext, path: str, worker: Viewer) -> None:
         self.stage, self.path, self.worker = stage, path, worker
         self.chance = random.Random(f"helping {path}")  # noqa: S311 - a made-up town
         self.agenda: list[tuple[datetime, int, Act]] = []
@@ -62,7 +62,7 @@ class Rounds:
 
     def schedule_on_day(self, day: int, hour: time, act: Act) -> None:
         """Queue an action for a time on a numbered day of the demo year."""
-        self.schedule_at(datetime.combine(day_of(self.stage.today, day), hour, tzinfo=ZONE), act)
+        self.schedule_at(datetime.combine(get_demo_date(self.stage.today, day), hour, tzinfo=ZONE), act)
 
     def schedule_at(self, at: datetime, act: Act) -> None:
         """Queue an action for the given datetime."""
@@ -74,9 +74,9 @@ class Rounds:
         """Plan visits for the matching active pairs; the `last` round leaves some pairs overdue today."""
         rows = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(rows.select_related("person", "helper__person").order_by("next_due", "pk"))
-        if last and len(pairs) > 2 * FORGOTTEN:
-            del pairs[:FORGOTTEN]
-        if made := self._plan_visits(pairs, hours(to_local_date(now)), now):
+        if last and len(pairs) > 2 * OVERDUE_PAIRS:
+            del pairs[:OVERDUE_PAIRS]
+        if made := self._plan_visits(pairs, list_visit_times(to_local_date(now)), now):
             typed = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
             self.schedule_at(typed, partial(self._enter_visit_receipts, made, last=last))
 
@@ -133,7 +133,7 @@ class Rounds:
 
     def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
         rows = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
-        for visit in self._plan_visits(list(rows), hours(to_local_date(now)), now):
+        for visit in self._plan_visits(list(rows), list_visit_times(to_local_date(now)), now):
             self.schedule_at(visit.starts_at + timedelta(minutes=3), partial(self._record_visit_by_phone, visit))
 
     def _record_visit_by_phone(self, visit: Visit, now: datetime) -> None:

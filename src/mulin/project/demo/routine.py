@@ -9,7 +9,7 @@ from pathlib import Path
 
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.project.demo import stories
-from mulin.project.demo.stories import Said, Step, Story
+from mulin.project.demo.stories import Story, StoryStep, StoryVoice
 from mulin.project.demo.units import PROPERTY_NAMES
 
 FILE = Path(__file__).parent / "everyday" / "routine.toml"
@@ -17,28 +17,28 @@ DUE = 6  # days from the promise
 DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and "overdue" are not delivered
 
 
-def _list_speakers(community: str) -> list[Said]:
+def _list_speakers(community: str) -> list[StoryVoice]:
     """Return the named speakers of a community's stories, leaving out the story used by the tour."""
-    told = (story.first for story in stories.load() if story is not stories.flagship())
+    told = (story.first for story in stories.load_stories() if story is not stories.get_tour_story())
     return [said for said in told if said.community == community and said.speaker and said.door and not said.unit]
 
 
-def _build_steps(course: str, promised: str, done: str, day: int) -> tuple[Step, ...]:
-    steps = [Step("promise", 1, {"what": promised, "due": DUE})]
+def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tuple[StoryStep, ...]:
+    steps = [StoryStep("promise", 1, {"what": promised, "due": DUE})]
     if course in DELIVERED_AFTER:
-        steps.append(Step("deliver", DELIVERED_AFTER[course], {"text": done, "photo": done}))
+        steps.append(StoryStep("deliver", DELIVERED_AFTER[course], {"text": done, "photo": done}))
     if course in {"solved", "late"}:
         satisfied = 3 if course == "late" else 4 + day % 2
         steps.append(
-            Step("judge", 1, {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"})
+            StoryStep("judge", 1, {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"})
         )
     return tuple(steps)
 
 
 @cache
-def load() -> tuple[Story, ...]:
+def load_routine_stories() -> tuple[Story, ...]:
     """Return the small repairs as stories."""
-    rows, categories = stories.read(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
+    rows, categories = stories.read_toml_file(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
     speakers = {community: cycle(_list_speakers(community)) for community in {row[0] for row in rows}}
     found = []
     for community, day, category, course, title, _english, words, promised, done in rows:
@@ -53,7 +53,7 @@ def load() -> tuple[Story, ...]:
                 klass="ordinary",
                 category=categories[category],
                 ask=f"{community}:{'property' if community in PROPERTY_NAMES else 'committee'}",
-                steps=_build_steps(course, promised, done, day),
+                steps=_build_repair_steps(course, promised, done, day),
             )
         )
     return tuple(found)

@@ -5,12 +5,12 @@ from __future__ import annotations
 import socket
 
 from mulin.project.serving import working
-from mulin.project.serving.web import Server
+from mulin.project.serving.web import GunicornServer
 
 HOST = "127.0.0.1"
 
 
-def free_port(wanted: int) -> int:
+def find_free_port(wanted: int) -> int:
     """Return the wanted local port, or the next free one among the following hundred."""
     for port in range(wanted, min(wanted + 100, 65536)):
         with socket.socket() as probe:
@@ -23,10 +23,10 @@ def free_port(wanted: int) -> int:
     raise OSError(f"no free port from {wanted} on")
 
 
-def _with_worker(server: object) -> None:  # noqa: ARG001  its one argument is what the web server asks for
-    working.begin()
+def _start_job_worker(server: object) -> None:  # noqa: ARG001  its one argument is what the web server asks for
+    working.start_worker_thread()
 
 
-def serve(port: int) -> None:
+def serve_demo(port: int) -> None:
     """Serve the demo on localhost until the server is stopped."""
-    Server(bind=f"{HOST}:{port}", name="mulin-demo", post_worker_init=_with_worker).run()
+    GunicornServer(bind=f"{HOST}:{port}", name="mulin-demo", post_worker_init=_start_job_worker).run()

@@ -13,7 +13,7 @@ from typing import Any
 from mulin.apps.sheets.actions import fills
 from mulin.apps.sheets.queries.fills import open_stored_fill
 from mulin.apps.sheets.queries.planning import build_fill_plan
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.telling import DemoContext
 
 ALLOWANCE = "80周岁以上老年人高龄津贴花名册"
 SIGNATURES = "负责人：                填表人：                联系电话："
@@ -29,7 +29,7 @@ APPLICATION = (
 )
 
 
-def _save(document: Any) -> bytes:
+def _save_reproducibly(document: Any) -> bytes:
     """Return an Office document's bytes with fixed timestamps, so that every build gives the same file."""
     made, out = io.BytesIO(), io.BytesIO()
     document.save(made)
@@ -68,17 +68,19 @@ def build_allowance_list() -> bytes:
     book = _build_workbook(ALLOWANCE, rows, "说明：出生年月写成1940.03的样子。", (6, 10, 6, 22, 11, 6, 24, 14, 20))
     sexes = ",".join("男女")
     book.active.add_data_validation(DataValidation(type="list", formula1=f'"{sexes}"', sqref="C4:C8"))
-    return _save(book)
+    return _save_reproducibly(book)
 
 
 def build_count_table(communities: Sequence[str]) -> bytes:
     """Build a blank population spreadsheet with a row for each community."""
     total = ("合计", *(f"=SUM({letter}4:{letter}{len(communities) + 3})" for letter in "BCDEF"))
     rows = [COUNT_HEADS, *((name,) for name in communities), total]
-    return _save(_build_workbook("人口情况统计表", rows, "说明：没有数据的不填。", (20, 10, 15, 15, 11, 11)))
+    return _save_reproducibly(
+        _build_workbook("人口情况统计表", rows, "说明：没有数据的不填。", (20, 10, 15, 15, 11, 11))
+    )
 
 
-def build_application() -> bytes:
+def build_application_form() -> bytes:
     """Build a blank Word application form for one person's old-age allowance."""
     import docx  # noqa: PLC0415 - loaded on first use
 
@@ -89,15 +91,15 @@ def build_application() -> bytes:
         for cell, text in zip(row.cells, texts, strict=True):
             cell.text = text
     document.add_paragraph("申请人签字：")
-    return _save(document)
+    return _save_reproducibly(document)
 
 
-def arrange(stage: Stage, now: datetime) -> None:
+def seed_form_templates(stage: DemoContext, now: datetime) -> None:
     """Save the three demo form templates, and record the allowance list as handed in three months ago."""
     home, worker = stage.ground.communities["GH"], stage.cast.viewers["gh-worker"]
     names = [place.name for place in stage.ground.communities.values()]
     plans = [
-        ("高龄津贴申请审批表.docx", build_application(), 120),
+        ("高龄津贴申请审批表.docx", build_application_form(), 120),
         ("人口情况统计表.xlsx", build_count_table(names), 100),
         ("高龄津贴花名册.xlsx", build_allowance_list(), 91),
     ]

@@ -19,7 +19,7 @@ class BadStory(ValueError):  # noqa: N818 - named by what it is
 
 
 @dataclass(frozen=True)
-class Said:
+class StoryVoice:
     """One voice in a demo story; `day` counts from the start of the demo year."""
 
     community: str
@@ -37,7 +37,7 @@ class Said:
 
 
 @dataclass(frozen=True)
-class Step:
+class StoryStep:
     """One step of a demo story, `after` days after the previous one, with its arguments in `fact`."""
 
     do: str
@@ -54,71 +54,75 @@ class Story:
     """A demo matter from its first voice to its state today."""
 
     key: str
-    first: Said
+    first: StoryVoice
     title: str
     public: str
     klass: str
     category: str
     ask: str
-    steps: tuple[Step, ...]
-    also: tuple[Said, ...] = ()
+    steps: tuple[StoryStep, ...]
+    also: tuple[StoryVoice, ...] = ()
     english: dict[str, str] = field(default_factory=dict)
 
 
-_SAID = {item.name for item in fields(Said)}
+_VOICE_FIELDS = {item.name for item in fields(StoryVoice)}
 
 
-def _said(raw: dict[str, Any], community: str) -> Said:
-    return Said(community=community, **{name: value for name, value in raw.items() if name in _SAID - {"community"}})
+def _parse_voice(raw: dict[str, Any], community: str) -> StoryVoice:
+    return StoryVoice(
+        community=community, **{name: value for name, value in raw.items() if name in _VOICE_FIELDS - {"community"}}
+    )
 
 
-def _story(raw: dict[str, Any]) -> Story:
-    known = _SAID | {"key", "title", "public", "class", "category", "ask", "step", "also"}
+def _parse_story(raw: dict[str, Any]) -> Story:
+    known = _VOICE_FIELDS | {"key", "title", "public", "class", "category", "ask", "step", "also"}
     english = {name: value for name, value in raw.items() if name.endswith("_en")}
     strange = set(raw) - known - set(english)
     if strange:
         raise BadStory(f"{raw.get('key')}: {', '.join(sorted(strange))}")
     steps = tuple(
-        Step(step["do"], step["after"], {name: value for name, value in step.items() if name not in {"do", "after"}})
+        StoryStep(
+            step["do"], step["after"], {name: value for name, value in step.items() if name not in {"do", "after"}}
+        )
         for step in raw["step"]
     )
     return Story(
         key=raw["key"],
-        first=_said(raw, raw["community"]),
+        first=_parse_voice(raw, raw["community"]),
         title=raw["title"],
         public=raw["public"].strip(),
         klass=raw["class"],
         category=raw["category"],
         ask=raw["ask"],
         steps=steps,
-        also=tuple(_said(other, raw["community"]) for other in raw.get("also", ())),
+        also=tuple(_parse_voice(other, raw["community"]) for other in raw.get("also", ())),
         english=english,
     )
 
 
 @cache
-def load(folder: Path = FOLDER) -> tuple[Story, ...]:
+def load_stories(folder: Path = FOLDER) -> tuple[Story, ...]:
     """Load all demo stories, ordered by community and then as written."""
     order = {plan.code: index for index, plan in enumerate(COMMUNITIES)}
     found = [story for file in sorted(folder.glob("*.toml")) for story in read_stories(file)]
     return tuple(sorted(found, key=lambda story: order[story.first.community]))
 
 
-def read(file: Path) -> dict[str, Any]:
+def read_toml_file(file: Path) -> dict[str, Any]:
     return tomllib.loads(file.read_text("utf-8"))
 
 
 def read_stories(file: Path) -> tuple[Story, ...]:
     """Parse the demo stories of one TOML file."""
-    return tuple(_story(raw) for raw in read(file)["story"])
+    return tuple(_parse_story(raw) for raw in read_toml_file(file)["story"])
 
 
-def flagship() -> Story:
+def get_tour_story() -> Story:
     """Return the demo story that the guided tour follows."""
-    return next(story for story in load() if story.key == "flagship")
+    return next(story for story in load_stories() if story.key == "flagship")
 
 
-def speakers(stories: Iterable[Story]) -> Iterator[Said]:
+def list_named_voices(stories: Iterable[Story]) -> Iterator[StoryVoice]:
     """Yield every voice in the stories whose speaker gives a name."""
     for story in stories:
         for said in (story.first, *story.also):

@@ -15,12 +15,22 @@ from itertools import pairwise
 from mulin.engines import reach
 from mulin.engines.reach import Spot as Point
 from mulin.engines.reach import Way
-from mulin.project.demo.layout import GRID, ROADS_ACROSS, ROADS_UP, Area, Spot, Town, inside_of, lat_e7, lon_e7
+from mulin.project.demo.layout import (
+    GRID,
+    ROADS_ACROSS,
+    ROADS_UP,
+    CommunityLayout,
+    Spot,
+    Town,
+    compute_latitude_e7,
+    compute_longitude_e7,
+    interpolate_point,
+)
 
 ALLEY = {"GH": "桂花弄", "YX": "银杏弄", "SL": "石榴弄", "WT": "梧桐弄", "ZT": "紫藤弄", "PP": "枇杷弄"}  # half-way up
 WALL = 32  # thousandths inside the edge of a block
 PAVEMENT, FAR = 9, 991  # thousandths from the edge of a block
-BESIDE = 16  # thousandths between a row of houses and its lane
+LANE_OFFSET = 16  # thousandths between a row of houses and its lane
 BRIDGES = ((1, PAVEMENT, 0), (2, 500, Way.STEPS), (3, 500, 0), (4, PAVEMENT, 0))  # column, how far across, steps
 SOUTH_BANK = "运河南岸"
 MAIN_GATE = {"XZ": (2, 0)}  # the estate with one gate: the part it is in, and the side (0 south, 1 north)
@@ -29,7 +39,7 @@ HILL = "CP"
 
 
 @dataclass
-class Drawing:
+class NetworkBuilder:
     """The points and ways of the walking network as they are collected, with duplicate points merged."""
 
     points: dict[Spot, int] = field(default_factory=dict)
@@ -49,37 +59,41 @@ class Drawing:
         self.add_way([one, middle, other])
 
 
-def survey(town: Town) -> reach.RawWays:
+def build_walking_network(town: Town) -> reach.RawWays:
     """Build the demo town's walking network in the form that the reach engine reads from maps."""
-    drawn = Drawing()
+    drawn = NetworkBuilder()
     blocks = {area.plan.code: area for area in town.areas}
     for r, row in enumerate(GRID):
         for c, plan in enumerate(row):
             area = blocks[plan.code]
-            _pavement(drawn, area, c, r)
-            for course, flags in _lanes(area):
+            _add_pavement(drawn, area, c, r)
+            for course, flags in _generate_lanes(area):
                 drawn.add_way(course, flags=int(flags))
             if plan.code in ALLEY:
-                stops = (PAVEMENT, *(part.middle for part in _rows(area)), FAR)
-                drawn.add_way([_at(area, stop, 500) for stop in stops], ALLEY[plan.code])
-            for wall in _walls(area):
+                stops = (PAVEMENT, *(part.middle for part in _compute_house_rows(area)), FAR)
+                drawn.add_way([_get_block_point(area, stop, 500) for stop in stops], ALLEY[plan.code])
+            for wall in _generate_walls(area):
                 drawn.add_way(wall, flags=int(Way.WALL))
             if c + 1 < len(row):
-                _join(drawn, area, blocks[row[c + 1].code], east=True)
+                _add_block_crossings(drawn, area, blocks[row[c + 1].code], east=True)
             if 0 < r < len(GRID) - 1:
-                _join(drawn, area, blocks[GRID[r + 1][c].code], east=False)
+                _add_block_crossings(drawn, area, blocks[GRID[r + 1][c].code], east=False)
     for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
         south, north = (blocks[GRID[bank][column].code] for bank in (0, 1))
-        drawn.add_way([_at(south, across, FAR), _at(north, across, PAVEMENT)], name, int(Way.FOOTPATH | steps))
+        drawn.add_way(
+            [_get_block_point(south, across, FAR), _get_block_point(north, across, PAVEMENT)],
+            name,
+            int(Way.FOOTPATH | steps),
+        )
     drawn.add_way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
     return reach.from_tables(
         [
             {
                 "id": number,
-                "lon7": lon_e7(spot),
-                "lat7": lat_e7(spot),
+                "lon7": compute_longitude_e7(spot),
+                "lat7": compute_latitude_e7(spot),
                 "spot": drawn.spots.get(spot, 0),
-                "height_cm": _height(blocks[HILL], spot),
+                "height_cm": _compute_height_cm(blocks[HILL], spot),
             }
             for spot, number in drawn.points.items()
         ],
@@ -87,11 +101,11 @@ def survey(town: Town) -> reach.RawWays:
     )
 
 
-def _at(area: Area, across: int, up: int) -> Spot:
-    return inside_of(area.outline, across, up)
+def _get_block_point(area: CommunityLayout, across: int, up: int) -> Spot:
+    return interpolate_point(area.outline, across, up)
 
 
-def _height(hill: Area, spot: Spot) -> int:
+def _compute_height_cm(hill: CommunityLayout, spot: Spot) -> int:
     """Return a point's height above sea level in centimetres: flat except for one hill in the west."""
     (west, south), _, (east, north), _ = hill.outline
     if not (west <= spot[0] <= east and south <= spot[1] <= north):
@@ -99,49 +113,51 @@ def _height(hill: Area, spot: Spot) -> int:
     return 300 + 2 * (min(spot[1] - south, north - spot[1], east - spot[0]))
 
 
-def _gates(area: Area) -> Iterator[tuple[int, int]]:
+def _list_gate_positions(area: CommunityLayout) -> Iterator[tuple[int, int]]:
     """Yield each compound gate's position across its block and its side (0 south, 1 north)."""
-    for index, part in enumerate(_rows(area)):
+    for index, part in enumerate(_compute_house_rows(area)):
         for side in (0, 1):
             if MAIN_GATE.get(area.plan.code, (index, side)) == (index, side):
                 yield part.middle, side
 
 
-def north_gates(area: Area) -> Iterator[tuple[str, Spot]]:
+def list_north_gates(area: CommunityLayout) -> Iterator[tuple[str, Spot]]:
     """Yield the compound name and position of each city compound gate that closes at night."""
     if area.plan.kind == "city":
-        for part, rows in zip(area.parts, _rows(area), strict=True):
-            yield part.name, _at(area, rows.middle, 1000 - WALL)
+        for part, rows in zip(area.parts, _compute_house_rows(area), strict=True):
+            yield part.name, _get_block_point(area, rows.middle, 1000 - WALL)
 
 
-def _pavement(drawn: Drawing, area: Area, column: int, row: int) -> None:
+def _add_pavement(drawn: NetworkBuilder, area: CommunityLayout, column: int, row: int) -> None:
     """Add the pavement round a block, with a point wherever another way joins it."""
     village = area.plan.village
     flags = Way.ROUGH if village else Way.FOOTPATH
     across = {PAVEMENT, 500, FAR}
-    south, north = ({*across, *(middle for middle, gate in _gates(area) if gate == side)} for side in (0, 1))
+    south, north = (
+        {*across, *(middle for middle, gate in _list_gate_positions(area) if gate == side)} for side in (0, 1)
+    )
     names = ROADS_ACROSS[row], SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
     for up, stops, name in zip((PAVEMENT, FAR), (south, north), names, strict=True):
-        drawn.add_way([_at(area, stop, up) for stop in sorted(stops)], name, int(flags))
+        drawn.add_way([_get_block_point(area, stop, up) for stop in sorted(stops)], name, int(flags))
     for over, name in ((PAVEMENT, ROADS_UP[column]), (FAR, ROADS_UP[column + 1])):
-        drawn.add_way([_at(area, over, up) for up in sorted(across)], name, int(flags))
+        drawn.add_way([_get_block_point(area, over, up) for up in sorted(across)], name, int(flags))
 
 
-def _join(drawn: Drawing, one: Area, other: Area, *, east: bool) -> None:
+def _add_block_crossings(drawn: NetworkBuilder, one: CommunityLayout, other: CommunityLayout, *, east: bool) -> None:
     """Add crossings between two blocks: lights at the corners and a zebra between, unmarked by villages."""
     quiet = one.plan.village or other.plan.village
     for stop in (PAVEMENT, 500, FAR):
         kind = Point.UNMARKED if quiet else Point.MARKED if stop == 500 else Point.SIGNALS
         ends = (
-            (_at(one, FAR, stop), _at(other, PAVEMENT, stop))
+            (_get_block_point(one, FAR, stop), _get_block_point(other, PAVEMENT, stop))
             if east
-            else (_at(one, stop, FAR), _at(other, stop, PAVEMENT))
+            else (_get_block_point(one, stop, FAR), _get_block_point(other, stop, PAVEMENT))
         )
         drawn.add_crossing(*ends, kind)
 
 
 @dataclass(frozen=True)
-class Rows:
+class HouseRows:
     """The rows of houses of a compound or hamlet, in thousandths of its block."""
 
     left: int
@@ -155,39 +171,39 @@ class Rows:
         return (self.left + self.right) // 2
 
 
-def _rows(area: Area) -> Iterator[Rows]:
+def _compute_house_rows(area: CommunityLayout) -> Iterator[HouseRows]:
     """Yield each compound's rows of houses, dividing the block in the same way as `layout`."""
     width, village = 940 // len(area.plan.parts), area.plan.village
     low, high = (250, 750) if village else (60, 940)
     columns = 2 if village else 4
     for index, (_name, count) in enumerate(area.plan.parts):
         rows = -(-count // columns)
-        lanes = tuple(high - (high - low) * (2 * row + 1) // (2 * rows) - BESIDE for row in reversed(range(rows)))
-        yield Rows(40 + index * width, 30 + (index + 1) * width, columns, lanes)
+        lanes = tuple(high - (high - low) * (2 * row + 1) // (2 * rows) - LANE_OFFSET for row in reversed(range(rows)))
+        yield HouseRows(40 + index * width, 30 + (index + 1) * width, columns, lanes)
 
 
-def _walls(area: Area) -> Iterator[list[Spot]]:
+def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
     """Yield the wall segments round each city compound or a whole estate, with gaps at the gates."""
-    found = list(_rows(area))
+    found = list(_compute_house_rows(area))
     if area.plan.kind == "estate":
-        found = [Rows(found[0].left, found[-1].right, 0, ())]
-    gates = sorted(_gates(area))
+        found = [HouseRows(found[0].left, found[-1].right, 0, ())]
+    gates = sorted(_list_gate_positions(area))
     for part in found if area.plan.kind in {"city", "estate"} else ():
         left, right = part.left - 4, part.right + 2
         for side, up in ((0, WALL), (1, 1000 - WALL)):
             ends = [left, *(at + gap for at, on in gates if on == side and left < at < right for gap in (-6, 6)), right]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
-                yield [_at(area, start, up), _at(area, end, up)]
+                yield [_get_block_point(area, start, up), _get_block_point(area, end, up)]
         for over in (left, right):
             ends = [WALL, *(494, 506) * (area.plan.code in ALLEY), 1000 - WALL]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
-                yield [_at(area, over, start), _at(area, over, end)]
+                yield [_get_block_point(area, over, start), _get_block_point(area, over, end)]
 
 
-def _lanes(area: Area) -> Iterator[tuple[list[Spot], int]]:
+def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
     """Yield a block's lanes: one per row of houses, a central one leading out, and connecting alleys."""
     plain = Way.FOOTPATH | (Way.ROUGH if area.plan.village else 0)
-    found = list(_rows(area))
+    found = list(_compute_house_rows(area))
     walls = area.plan.kind in {"city", "village"}
     for index, part in enumerate(found):
         if (area.plan.code, area.parts[index].name) in UNMAPPED:
@@ -199,12 +215,12 @@ def _lanes(area: Area) -> Iterator[tuple[list[Spot], int]]:
             else {other.right + 5 for other in found[max(index - 1, 0) : index + 1]} - {found[-1].right + 5}
         )
         for up in part.lanes:
-            yield [_at(area, over, up) for over in sorted({*houses, *alleys, part.middle})], int(plain)
-        gates = {side for middle, side in _gates(area) if middle == part.middle}
+            yield [_get_block_point(area, over, up) for over in sorted({*houses, *alleys, part.middle})], int(plain)
+        gates = {side for middle, side in _list_gate_positions(area) if middle == part.middle}
         alley = [500] * (area.plan.code in ALLEY)
         spine = [*[PAVEMENT] * (0 in gates), *sorted([*part.lanes, *alley]), *[FAR] * (1 in gates)]
         for number, ends in enumerate(pairwise(spine)):
             steps = area.plan.kind == "mixed" and index == 0 and number == 2
-            yield [_at(area, part.middle, up) for up in ends], int(plain | (Way.STEPS if steps else 0))
+            yield [_get_block_point(area, part.middle, up) for up in ends], int(plain | (Way.STEPS if steps else 0))
     for one, other in pairwise(found) if not walls else ():
-        yield [_at(area, one.right + 5, up) for up in sorted({*one.lanes, *other.lanes})], int(plain)
+        yield [_get_block_point(area, one.right + 5, up) for up in sorted({*one.lanes, *other.lanes})], int(plain)

@@ -21,13 +21,13 @@ from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import start_of_day
-from mulin.project.demo.schedule import day_of
-from mulin.project.demo.telling import Stage
+from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.telling import DemoContext
 
-Play = Iterator[datetime]
+Timeline = Iterator[datetime]
 Door = SurveyAnswer.Door
-ANSWERS, SAID_NO = 67, 10  # of a hundred households asked; most of the others are not at home
-NEEDS = (
+ANSWER_PERCENT, REFUSAL_PERCENT = 67, 10  # of a hundred households asked; most of the others are not at home
+NEEDS_QUESTIONS = (
     Question("", "one", "家里现在最需要什么？", options=("做饭送饭", "看病拿药", "有人说说话", "带孩子", "修修补补")),
     Question("", "many", "哪些地方要近一点？", options=("菜场", "药店", "公园", "图书室", "公交站"), most=3),
     Question("", "scale", "办事方便吗？", ends=("很不方便", "很方便")),
@@ -54,7 +54,7 @@ NEEDS = (
 )
 TICKED = ((30, 40, 35, 10, 55, 50), (45, 55, 25, 20, 40, 15), (80, 70, 20, 55, 10, 5), (85, 80, 10, 20, 5, 5))  # by age
 AGREED = ((88, 6, 6), (62, 18, 20), (45, 42, 13), (8, 86, 6))  # yes, no, pass
-CANTEEN = (
+CANTEEN_QUESTIONS = (
     Question("", "one", "食堂几点开饭合适？", options=("十点半", "十一点", "十一点半")),
     Question("", "scale", "一顿十五块，您觉得价钱合适吗？", ends=("太贵了", "很合适")),
     Question("", "text", "想吃什么？"),
@@ -69,15 +69,15 @@ CANTEEN = (
     ),
     Question("", "agree", "这几句话，您同意吗？", options=("菜要少油少盐", "周末也要开")),
 )
-WORDS = ("楼下有个食堂就好了", "想有人教教手机", "晚上路灯再亮一点", "孩子放学没人接", "药店周末也开就好了")
+FREE_TEXT_ANSWERS = ("楼下有个食堂就好了", "想有人教教手机", "晚上路灯再亮一点", "孩子放学没人接", "药店周末也开就好了")
 
 
-def _at(stage: Stage, day: int, minutes: int) -> datetime:
-    return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
+def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
 
 
-def _prepare(
-    stage: Stage,
+def _create_survey(
+    stage: DemoContext,
     place: Place,
     *,
     by: Viewer,
@@ -87,7 +87,7 @@ def _prepare(
     days: tuple[int, int],
     counting: str = CountingUnit.HOUSEHOLD,
 ) -> str:
-    first, last = (day_of(stage.today, day) for day in days)
+    first, last = (get_demo_date(stage.today, day) for day in days)
     plan = SurveyPlan(words[0], words[1], place, first, last, counting=counting, open_door=True)
     number = running.create_survey(plan=plan, by=by, now=now).thread.number
     for one in asked:
@@ -96,7 +96,7 @@ def _prepare(
     return number
 
 
-def _figures(stage: Stage, by: Viewer, now: datetime) -> None:
+def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> None:
     """Record the demo's population by community and age group, and its number of households."""
     groups = dict(zip(rules.list_age_groups(0, 120), rules.AGES, strict=True))
     counts: Counter[tuple[str, str]] = Counter()
@@ -110,7 +110,7 @@ def _figures(stage: Stage, by: Viewer, now: datetime) -> None:
     population.set_population_figures(
         within=stage.ground.street.path,
         rows=rows,
-        starts_on=day_of(stage.today, 0),
+        starts_on=get_demo_date(stage.today, 0),
         source=gettext_noop("街道居民登记（演示）"),
         by=by,
         now=now,
@@ -118,7 +118,7 @@ def _figures(stage: Stage, by: Viewer, now: datetime) -> None:
     stage.done += 1
 
 
-def _fill(questions: Sequence[Question], chance: random.Random, ticking: random.Random) -> FilledForm:
+def _generate_answers(questions: Sequence[Question], chance: random.Random, ticking: random.Random) -> FilledForm:
     """Generate one household's survey answers, with preferences that depend on age."""
     ages = rules.list_age_groups(18, 120)
     old = chance.choices(range(4), (22, 38, 26, 14))[0]
@@ -130,7 +130,7 @@ def _fill(questions: Sequence[Question], chance: random.Random, ticking: random.
         match one.kind:
             case rules.TEXT:
                 if chance.random() < 0.12:
-                    words[key] = chance.choice(WORDS)
+                    words[key] = chance.choice(FREE_TEXT_ANSWERS)
             case rules.MANY:
                 values[key] = sorted(chance.sample(range(1, one.top + 1), chance.randint(1, one.most)))
             case rules.BUDGET:
@@ -146,28 +146,30 @@ def _fill(questions: Sequence[Question], chance: random.Random, ticking: random.
     return FilledForm(ages[old], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
 
 
-def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) -> Play:
+def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[Question], days: range) -> Timeline:
     """Work through a survey's invitations day by day, recording answers, refusals and absences."""
     chance, ticking = random.Random(f"survey {number}"), random.Random(number)  # noqa: S311
     rows = list(Invitation.objects.filter(survey__thread__number=number).order_by("pk"))
     chance.shuffle(rows)
     each = -(-len(rows) // len(days))
     for turn, day in enumerate(days):
-        now = _at(stage, day, 600)
+        now = _get_demo_datetime(stage, day, 600)
         yield now
         for row in rows[turn * each : (turn + 1) * each]:
             worker = stage.cast.get_worker(row.place_path.split("/")[1], turn)
             luck = chance.randrange(100)
             stage.done += 1
-            if luck >= ANSWERS:
-                outcome = Invitation.Outcome.REFUSED if luck < ANSWERS + SAID_NO else Invitation.Outcome.AWAY
+            if luck >= ANSWER_PERCENT:
+                outcome = (
+                    Invitation.Outcome.REFUSED if luck < ANSWER_PERCENT + REFUSAL_PERCENT else Invitation.Outcome.AWAY
+                )
                 sampling.record_visit_outcome(pk=row.pk, outcome=outcome, by=worker, now=now)
                 continue
             door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE, Door.COUNTER), (36, 44, 12, 8))[0]
             answers.record_survey_answer(
                 number=number,
                 code=get_invitation_code(row),
-                filled=_fill(questions, chance, ticking),
+                filled=_generate_answers(questions, chance, ticking),
                 door=door,
                 by=ANONYMOUS if door == Door.WEB else worker,
                 now=now,
@@ -175,46 +177,53 @@ def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) 
             )
 
 
-def needs(stage: Stage) -> Play:
+def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
     office, street = stage.cast.get_office_member(0), stage.ground.street
-    now = _at(stage, 249, 545)
+    now = _get_demo_datetime(stage, 249, 545)
     yield now
-    _figures(stage, office, now)
+    _seed_population_figures(stage, office, now)
     words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
-    number = _prepare(stage, street, by=office, now=now, words=words, asked=NEEDS, days=(250, 264))
+    number = _create_survey(stage, street, by=office, now=now, words=words, asked=NEEDS_QUESTIONS, days=(250, 264))
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
-    now = _at(stage, 250, 541)
+    now = _get_demo_datetime(stage, 250, 541)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     running.open_survey(number=number, by=office, now=now)
-    yield from _ask(stage, number, NEEDS, range(251, 263))
-    yield _at(stage, 265, 541)
+    yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, range(251, 263))
+    yield _get_demo_datetime(stage, 265, 541)
     stage.done += 5
-    running.close_survey(number=number, by=office, now=_at(stage, 265, 541))
-    yield _at(stage, 265, 570)
+    running.close_survey(number=number, by=office, now=_get_demo_datetime(stage, 265, 541))
+    yield _get_demo_datetime(stage, 265, 570)
     if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
-        running.publish_survey_results(number=number, by=office, now=_at(stage, 265, 570))
+        running.publish_survey_results(number=number, by=office, now=_get_demo_datetime(stage, 265, 570))
 
 
-def canteen(stage: Stage) -> Play:
+def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
     office, place = stage.cast.get_office_member(1), stage.ground.communities["GH"]
-    now = _at(stage, 358, 550)
+    now = _get_demo_datetime(stage, 358, 550)
     yield now
     words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")
-    number = _prepare(
-        stage, place, by=office, now=now, words=words, asked=CANTEEN, days=(359, 375), counting=CountingUnit.PERSON
+    number = _create_survey(
+        stage,
+        place,
+        by=office,
+        now=now,
+        words=words,
+        asked=CANTEEN_QUESTIONS,
+        days=(359, 375),
+        counting=CountingUnit.PERSON,
     )
     if not Person.objects.filter(place_path__startswith=place.path).exists():
         return
     sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
-    now = _at(stage, 359, 541)
+    now = _get_demo_datetime(stage, 359, 541)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     running.open_survey(number=number, by=office, now=now)
     stage.done += 3
-    for count, at in enumerate(_ask(stage, number, CANTEEN, range(360, 370))):
+    for count, at in enumerate(_seed_survey_responses(stage, number, CANTEEN_QUESTIONS, range(360, 370))):
         # Stop after five of the ten days, so that the survey is half done today.
         if count == 5:
             return

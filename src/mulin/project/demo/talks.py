@@ -11,9 +11,9 @@ from typing import Any
 from uuid import UUID
 
 from mulin.core.records.writing import write_to_register
-from mulin.project.demo.gathering import NEXT_MORNING, Gathering, evening, neighbours
-from mulin.project.demo.stories import read
-from mulin.project.demo.telling import Stage, number_of
+from mulin.project.demo.gathering import NEXT_MORNING, MeetingSeeder, get_demo_evening, sample_adult_residents
+from mulin.project.demo.stories import read_toml_file
+from mulin.project.demo.telling import DemoContext, get_story_number
 
 FOLDER = Path(__file__).parent / "talks"
 POSTED, DOORS = timedelta(days=3, hours=2), timedelta(minutes=12)
@@ -23,7 +23,7 @@ SETTLING, CLOSING = timedelta(minutes=11), timedelta(minutes=4)
 
 
 @dataclass(frozen=True)
-class Item:
+class TalkItem:
     """An agenda item of a demo talk: the story it is about, its speeches and its outcome."""
 
     about: str
@@ -32,7 +32,7 @@ class Item:
 
 
 @dataclass(frozen=True)
-class Talk:
+class TalkSpec:
     """A demo talk meeting: `units` attend, `away` units decline, and `came` residents take part."""
 
     key: str
@@ -42,42 +42,45 @@ class Talk:
     room: str
     notice: str
     came: int
-    items: tuple[Item, ...]
+    items: tuple[TalkItem, ...]
     units: tuple[str, ...] = ()
     away: tuple[str, ...] = ()
 
 
-def _talk(raw: dict[str, Any]) -> Talk:
+def _parse_talk(raw: dict[str, Any]) -> TalkSpec:
     items = tuple(
-        Item(item["about"], tuple((side, gist) for side, gist in item["said"]), item["became"]) for item in raw["item"]
+        TalkItem(item["about"], tuple((side, gist) for side, gist in item["said"]), item["became"])
+        for item in raw["item"]
     )
     plain = {name: value for name, value in raw.items() if name not in {"item", "units", "away"}}
-    return Talk(**plain, items=items, units=tuple(raw.get("units", ())), away=tuple(raw.get("away", ())))
+    return TalkSpec(**plain, items=items, units=tuple(raw.get("units", ())), away=tuple(raw.get("away", ())))
 
 
 @cache
-def load() -> tuple[Talk, ...]:
+def load_talks() -> tuple[TalkSpec, ...]:
     """Load all demo talks from their TOML files, in date order."""
-    found = [_talk(raw) for file in sorted(FOLDER.glob("*.toml")) for raw in read(file)["talk"]]
+    found = [_parse_talk(raw) for file in sorted(FOLDER.glob("*.toml")) for raw in read_toml_file(file)["talk"]]
     return tuple(sorted(found, key=lambda talk: talk.day))
 
 
-def _speech(gist: str) -> timedelta:
+def _compute_speech_duration(gist: str) -> timedelta:
     return timedelta(minutes=3, seconds=len(gist))
 
 
-def _length(item: Item) -> timedelta:
-    return sum((_speech(gist) for _side, gist in item.said), SETTLING)
+def _compute_item_duration(item: TalkItem) -> timedelta:
+    return sum((_compute_speech_duration(gist) for _side, gist in item.said), SETTLING)
 
 
-def _evening(held: Gathering, talk: Talk, now: datetime) -> list[UUID]:
+def _record_talk_session(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
     """Record a talk's sign-ins, speeches and outcomes with their own times; return the residents' seats."""
     at = held.begins
-    seats = held.sign_in_attendees(neighbours(held.stage, talk.community, talk.came, talk.key), now, at - DOORS)
+    seats = held.sign_in_attendees(
+        sample_adult_residents(held.stage, talk.community, talk.came, talk.key), now, at - DOORS
+    )
     held.open_meeting_session(now, at)
     for order, item in enumerate(talk.items, 1):
         for seat, (side, gist) in zip(seats, item.said, strict=False):
-            at += _speech(gist)
+            at += _compute_speech_duration(gist)
             held.record_speech(seat, side, gist, now, order, at=at)
         at += SETTLING
         held.record_item_outcome(order, item.became, now, at)
@@ -85,32 +88,35 @@ def _evening(held: Gathering, talk: Talk, now: datetime) -> list[UUID]:
     return seats
 
 
-def _called(held: Gathering, talk: Talk, now: datetime) -> None:
-    held.add_agenda_items([number_of(item.about) for item in talk.items], "hear", now)
+def _announce_talk(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> None:
+    held.add_agenda_items([get_story_number(item.about) for item in talk.items], "hear", now)
     held.invite_units(talk.units, talk.away, now)
     held.answer_invitations(now)
     held.announce_meeting(talk.room, talk.notice, now, since=held.begins - POSTED)
 
 
-def live(stage: Stage, talk: Talk) -> Iterator[datetime]:
+def seed_talk(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]:
     """Seed one demo talk: its notice three days ahead, invitations, session and signed minutes."""
-    begins = evening(stage, talk.day)
-    held, ends = Gathering(stage, talk.community, begins), begins + sum(map(_length, talk.items), CLOSING)
+    begins = get_demo_evening(stage, talk.day)
+    held, ends = (
+        MeetingSeeder(stage, talk.community, begins),
+        begins + sum(map(_compute_item_duration, talk.items), CLOSING),
+    )
     if talk.day < RECENT:  # one transaction in place of five, for a quick first start
         yield ends
         with write_to_register(by=held.by, now=ends):
             held.create_meeting("talk", talk.title, ends)
             with held.batch_writes(ends):
-                _called(held, talk, ends)
-                held.post_drafted_minutes(ends, signed=_evening(held, talk, ends))
+                _announce_talk(held, talk, ends)
+                held.post_drafted_minutes(ends, signed=_record_talk_session(held, talk, ends))
         return
     yield (now := begins - POSTED)
     held.create_meeting("talk", talk.title, now)
     with held.batch_writes(now):
-        _called(held, talk, now)
+        _announce_talk(held, talk, now)
     yield ends
     with held.batch_writes(ends):
-        seats = _evening(held, talk, ends)
+        seats = _record_talk_session(held, talk, ends)
     yield (now := begins + NEXT_MORNING)
     held.post_drafted_minutes(now)
     yield (now := begins + SIGNED)

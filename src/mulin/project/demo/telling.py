@@ -25,42 +25,42 @@ from mulin.core.meetings.actions.calling import find_pending_meeting
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Once
-from mulin.project.demo.cast import CALLBACK, Cast
-from mulin.project.demo.neighbourhood import Ground
-from mulin.project.demo.pictures import photo
-from mulin.project.demo.schedule import NOT_YET, Beat, beats, heard_at
-from mulin.project.demo.stories import BadStory, Said, Step, Story
+from mulin.project.demo.cast import CALLBACK, DemoStaff
+from mulin.project.demo.neighbourhood import DemoPlaces
+from mulin.project.demo.pictures import get_demo_photo
+from mulin.project.demo.schedule import UNSCHEDULED, StoryEvent, pick_heard_time, schedule_story_events
+from mulin.project.demo.stories import BadStory, Story, StoryStep, StoryVoice
 
-KEY = "demo"
+FORM_TOKEN_PREFIX = "demo"
 
 
 @dataclass
-class Stage:
+class DemoContext:
     """The places, residents and staff of a demo build, with `done` counting the actions run."""
 
-    ground: Ground
+    ground: DemoPlaces
     people: dict[tuple[str, str], Person]
-    cast: Cast
+    cast: DemoStaff
     today: date
     cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
     done: int = 0
 
-    def get_speaker(self, said: Said) -> Person:
+    def get_speaker(self, said: StoryVoice) -> Person:
         """Return the resident who speaks a story's voice."""
         return self.people[(f"{said.community} {said.door}", said.speaker)]
 
 
-def form_key(story: str, voice: int = 0) -> str:
+def build_story_form_token(story: str, voice: int = 0) -> str:
     """Return the form token of a story's voice, from which its number and receipt secret follow."""
-    return f"{KEY}:{story}:{voice}"
+    return f"{FORM_TOKEN_PREFIX}:{story}:{voice}"
 
 
-def number_of(story: str, voice: int = 0) -> str:
+def get_story_number(story: str, voice: int = 0) -> str:
     """Return the reference number of a demo story's voice, or an empty string if it was not seeded."""
-    return Once.objects.filter(key=form_key(story, voice)).values_list("result", flat=True).first() or ""
+    return Once.objects.filter(key=build_story_form_token(story, voice)).values_list("result", flat=True).first() or ""
 
 
-def code_of(names: dict[str, object], shown: str) -> str:
+def get_code_for_label(names: dict[str, object], shown: str) -> str:
     """Return the code whose display name equals `shown`, or raise `BadStory`."""
     for code, name in names.items():
         if str(name) == shown:
@@ -68,10 +68,10 @@ def code_of(names: dict[str, object], shown: str) -> str:
     raise BadStory(shown)
 
 
-class Telling:
+class StoryPlayer:
     """The runner of one demo story, with the state of its matter so far."""
 
-    def __init__(self, story: Story, stage: Stage) -> None:
+    def __init__(self, story: Story, stage: DemoContext) -> None:
         self.story, self.stage, self.cast = story, stage, stage.cast
         self.chance = random.Random(f"telling {story.key}")  # noqa: S311
         self.turn = zlib.crc32(story.key.encode())
@@ -83,11 +83,11 @@ class Telling:
         self.matter: Matter | None = None
         self.call: CallRequest | None = None
         self.meeting_number = ""
-        self.gathering = NOT_YET
+        self.gathering = UNSCHEDULED
 
     def run_story(self) -> Iterator[datetime]:
         """Yield the time of each story event, and perform the event when resumed."""
-        for beat in beats(self.story, self.stage.today):
+        for beat in schedule_story_events(self.story, self.stage.today):
             at = self._delay_past_assessment_window(beat.at) if beat.step and beat.step.do == "silence" else beat.at
             yield at
             self.now = at
@@ -130,10 +130,10 @@ class Telling:
     def _get_assignee_staff(self) -> Viewer:
         return self.cast.get_unit_responder(self.held.holder, self.turn)
 
-    def _get_step_date(self, step: Step, name: str) -> date:
+    def _get_step_date(self, step: StoryStep, name: str) -> date:
         return to_local_date(self.now) + timedelta(days=int(step.fact[name]))
 
-    def _perform_event(self, beat: Beat) -> None:
+    def _perform_event(self, beat: StoryEvent) -> None:
         if beat.what == "voice":
             self._record_voice(beat.voice)
         elif beat.what == "open":
@@ -150,7 +150,7 @@ class Telling:
         elif beat.step is not None:
             step = beat.step
             # A step's `do` value in the TOML file names its handler: "accept" runs _step_accept.
-            doing: Callable[[Step, Beat], None] | None = getattr(self, f"_step_{step.do}", None)
+            doing: Callable[[StoryStep, StoryEvent], None] | None = getattr(self, f"_step_{step.do}", None)
             if doing is None:
                 raise BadStory(f"{self.story.key}: {step.do}")
             doing(step, beat)
@@ -168,15 +168,15 @@ class Telling:
             place=place,
             speaker=speaker,
             where=parse_problem_location(said.where, home=place),
-            heard_at=heard_at(said, self.now, self.chance),
+            heard_at=pick_heard_time(said, self.now, self.chance),
             words_public=said.consent,
             with_slip=speaker is not ANONYMOUS,
-            key=form_key(self.story.key, index),
+            key=build_story_form_token(self.story.key, index),
         )
         self.numbers[index], self.recorders[index] = slip.voice.thread.number, by.ref
         self.stage.done += 1
 
-    def _choose_recorder_and_speaker(self, said: Said, index: int) -> tuple[Viewer, Speaker]:
+    def _choose_recorder_and_speaker(self, said: StoryVoice, index: int) -> tuple[Viewer, Speaker]:
         """Return who records a voice and who speaks it; on the web, residents record their own."""
         worker = self.cast.get_worker(said.community, self.turn + index)
         if said.unit:
@@ -198,43 +198,43 @@ class Telling:
             title=story.title,
             description=story.public,
             where=story.first.where,
-            category=code_of({row.code: row.name for row in DEFAULT_CATEGORIES}, story.category),
+            category=get_code_for_label({row.code: row.name for row in DEFAULT_CATEGORIES}, story.category),
             suggested=next((one.code for one in categories.suggest_categories(story.first.words)), ""),
             klass=story.klass,
             by=self._get_worker(),
             now=self.now,
             ask=self.cast.groups[story.ask],
-            key=f"{KEY}:{story.key}:open",
+            key=f"{FORM_TOKEN_PREFIX}:{story.key}:open",
         )
         self._update_matter(matter)
 
-    def _step_accept(self, step: Step, _beat: Beat) -> None:
+    def _step_accept(self, step: StoryStep, _beat: StoryEvent) -> None:
         self.owners.add(self.held.holder)
         self._update_matter(
             answering.accept_matter(number=self.number, by=self._get_assignee_staff(), now=self.now, text=step.text())
         )
 
-    def _step_decline(self, step: Step, _beat: Beat) -> None:
+    def _step_decline(self, step: StoryStep, _beat: StoryEvent) -> None:
         self._update_matter(
             answering.decline_matter(
                 number=self.number, reason=step.text(), by=self._get_assignee_staff(), now=self.now
             )
         )
 
-    def _step_hand_over(self, step: Step, _beat: Beat) -> None:
+    def _step_hand_over(self, step: StoryStep, _beat: StoryEvent) -> None:
         unit, by = self.cast.groups[step.fact["to"]], self._get_assignee_staff()
         self._update_matter(
             answering.propose_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
         )
 
-    def _step_take_over(self, step: Step, _beat: Beat) -> None:
+    def _step_take_over(self, step: StoryStep, _beat: StoryEvent) -> None:
         by = self.cast.get_unit_responder(self.cast.groups[step.fact["to"]], self.turn)
         self.owners.add(self.cast.groups[step.fact["to"]])
         self._update_matter(
             answering.answer_handover(number=self.number, agreed=True, text=step.text(), by=by, now=self.now)
         )
 
-    def _step_assign(self, step: Step, _beat: Beat) -> None:
+    def _step_assign(self, step: StoryStep, _beat: StoryEvent) -> None:
         unit = self.cast.groups[step.text("to")]
         self._update_matter(
             matters.assign_matter_to_unit(
@@ -246,7 +246,7 @@ class Telling:
             )
         )
 
-    def _step_promise(self, step: Step, _beat: Beat) -> None:
+    def _step_promise(self, step: StoryStep, _beat: StoryEvent) -> None:
         self.owners.add(self.held.holder)
         self._update_matter(
             answering.make_commitment(
@@ -258,7 +258,7 @@ class Telling:
             )
         )
 
-    def _step_propose_date(self, step: Step, _beat: Beat) -> None:
+    def _step_propose_date(self, step: StoryStep, _beat: StoryEvent) -> None:
         self._update_matter(
             answering.propose_commitment_date(
                 number=self.number,
@@ -269,7 +269,7 @@ class Telling:
             )
         )
 
-    def _step_agree_date(self, step: Step, _beat: Beat) -> None:
+    def _step_agree_date(self, step: StoryStep, _beat: StoryEvent) -> None:
         agreed = step.do == "agree_date"
         self._update_matter(
             matters.decide_extension_request(
@@ -279,7 +279,7 @@ class Telling:
 
     _step_refuse_date = _step_agree_date
 
-    def _step_milestone(self, step: Step, _beat: Beat) -> None:
+    def _step_milestone(self, step: StoryStep, _beat: StoryEvent) -> None:
         self.owners.add(self.held.holder)
         matter = answering.set_next_milestone(
             number=self.number,
@@ -294,11 +294,11 @@ class Telling:
             )
         self._update_matter(matter)
 
-    def _step_pause(self, step: Step, _beat: Beat) -> None:
+    def _step_pause(self, step: StoryStep, _beat: StoryEvent) -> None:
         self._update_matter(
             clocks.pause_matter_clock(
                 number=self.number,
-                reason=code_of(dict(PAUSE_REASONS), step.text("reason")),
+                reason=get_code_for_label(dict(PAUSE_REASONS), step.text("reason")),
                 until=self._get_step_date(step, "until"),
                 text=step.text(),
                 by=self._get_worker(),
@@ -306,11 +306,11 @@ class Telling:
             )
         )
 
-    def _build_step_photos(self, step: Step) -> list[Photo]:
+    def _build_step_photos(self, step: StoryStep) -> list[Photo]:
         caption = step.text("photo")
-        return [Photo(photo(caption, self.story.key), caption)] if caption else []
+        return [Photo(get_demo_photo(caption, self.story.key), caption)] if caption else []
 
-    def _step_progress(self, step: Step, _beat: Beat) -> None:
+    def _step_progress(self, step: StoryStep, _beat: StoryEvent) -> None:
         self._update_matter(
             answering.report_matter_progress(
                 number=self.number,
@@ -321,7 +321,7 @@ class Telling:
             )
         )
 
-    def _step_deliver(self, step: Step, _beat: Beat) -> None:
+    def _step_deliver(self, step: StoryStep, _beat: StoryEvent) -> None:
         open_ones = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
         self._update_matter(
             answering.deliver_commitment(
@@ -334,7 +334,7 @@ class Telling:
             )
         )
 
-    def _step_explain(self, step: Step, _beat: Beat) -> None:
+    def _step_explain(self, step: StoryStep, _beat: StoryEvent) -> None:
         self.owners.add(self.held.holder)
         self._update_matter(
             answering.explain_cannot_be_done(
@@ -358,7 +358,7 @@ class Telling:
             return self.cast.viewers[CALLBACK]
         return self.cast.get_other_colleague(self.community, self.recorders[who])
 
-    def _step_judge(self, step: Step, _beat: Beat) -> None:
+    def _step_judge(self, step: StoryStep, _beat: StoryEvent) -> None:
         who, how = int(step.fact["who"]), step.text("how")
         self._update_matter(
             judging.record_evaluation(
@@ -374,7 +374,7 @@ class Telling:
             )
         )
 
-    def _step_reply(self, step: Step, _beat: Beat) -> None:
+    def _step_reply(self, step: StoryStep, _beat: StoryEvent) -> None:
         speaks = self.former or self.held.holder
         self._update_matter(
             answering.reply_to_evaluation(
@@ -382,7 +382,7 @@ class Telling:
             )
         )
 
-    def _step_say_again(self, step: Step, _beat: Beat) -> None:
+    def _step_say_again(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the resident raises the matter again, using the receipt."""
         voice = self.numbers[int(step.fact["who"])]
         slip = Viewer(slips=frozenset({voice}))
@@ -390,27 +390,27 @@ class Telling:
             judging.reopen_closed_matter(voice=voice, text=step.text(), for_unit=True, by=slip, now=self.now)
         )
 
-    def _step_call(self, step: Step, _beat: Beat) -> None:
+    def _step_call(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible unit asks the counter to reach the resident."""
         self.call = answering.request_call_to_speaker(
             number=self.number, text=step.text(), by=self._get_assignee_staff(), now=self.now
         )
         self.stage.done += 1
 
-    def _step_called(self, step: Step, _beat: Beat) -> None:
+    def _step_called(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the outcome of the call that the unit asked for."""
         if self.call is None:
             raise BadStory(f"{self.story.key}: nobody asked to be called")
         matters.record_call_outcome(request=self.call, outcome=step.text(), by=self._get_worker(), now=self.now)
         self.stage.done += 1
 
-    def _step_silence(self, _step: Step, _beat: Beat) -> None:
+    def _step_silence(self, _step: StoryStep, _beat: StoryEvent) -> None:
         """Check that the matter closed by itself because nobody assessed it in time."""
         self.held.refresh_from_db()
         if self.held.outcome != "unjudged":
             raise BadStory(f"{self.story.key}: {self.held.phase} {self.held.outcome}")
 
-    def _step_meeting(self, step: Step, beat: Beat) -> None:
+    def _step_meeting(self, step: StoryStep, beat: StoryEvent) -> None:
         meeting = find_pending_meeting(self.number)
         if meeting is None:
             raise BadStory(f"{self.story.key}: no meeting was asked for")
@@ -427,7 +427,7 @@ class Telling:
         )
         self.stage.done += 1
 
-    def _step_meeting_done(self, step: Step, _beat: Beat) -> None:
+    def _step_meeting_done(self, step: StoryStep, _beat: StoryEvent) -> None:
         by, number = self.cast.get_office_member(self.turn), self.meeting_number
         came = self.gathering + timedelta(minutes=3)
         committee = self.cast.groups[f"{self.community}:committee"]

@@ -27,7 +27,7 @@ from mulin.project.demo.drawing import (
 )
 
 
-def lamp(b: Brush, x: float, y: float, s: float) -> None:
+def draw_hanging_lamp(b: Brush, x: float, y: float, s: float) -> None:
     top = y - s * 1.35
     b.draw_glow(x, top + s * 0.2, s * 0.85)
     b.draw_line([(x, top - s * 0.5), (x, top)], INK, s * 0.03)
@@ -43,7 +43,7 @@ def lamp(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x, top + s * 0.15, s * 0.11, "#fff4cf")
 
 
-def stairs(b: Brush, x: float, y: float, s: float) -> None:
+def draw_stairs(b: Brush, x: float, y: float, s: float) -> None:
     """Draw six steps that rise to the right."""
     for step in range(6):
         left, top = x - s + step * s * 0.3, y - (step + 1) * s * 0.15
@@ -51,8 +51,8 @@ def stairs(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_box(left, top, x + s * 1.05, top + s * 0.025, YELLOW if step in {0, 5} else "#e6dfd0")
 
 
-def rail(b: Brush, x: float, y: float, s: float) -> None:
-    stairs(b, x, y, s)
+def draw_stairs_with_handrail(b: Brush, x: float, y: float, s: float) -> None:
+    draw_stairs(b, x, y, s)
     slope = [(x - s * 0.95, y - s * 0.62), (x + s * 0.85, y - s * 1.5), (x + s * 1.12, y - s * 1.5)]
     for step in range(4):
         px = x - s * 0.8 + step * s * 0.5
@@ -61,15 +61,15 @@ def rail(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line([*slope, (x + s * 1.12, y - s * 1.36)], GREEN, s * 0.085)
 
 
-def landing(b: Brush, x: float, y: float, s: float) -> None:
+def draw_lit_stairwell(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a lit lamp above stairs with a handrail."""
-    lamp(b, x - s * 0.15, y - s * 0.75, s * 0.8)
-    rail(b, x, y, s)
+    draw_hanging_lamp(b, x - s * 0.15, y - s * 0.75, s * 0.8)
+    draw_stairs_with_handrail(b, x, y, s)
 
 
-def chalk(b: Brush, x: float, y: float, s: float) -> None:
+def draw_chalk_marked_stairs(b: Brush, x: float, y: float, s: float) -> None:
     """Draw stairs with chalk circles wherever a handhold is needed."""
-    stairs(b, x, y, s)
+    draw_stairs(b, x, y, s)
     for step in range(6):
         px, py = x - s * 0.84 + step * s * 0.3, y - step * s * 0.15 - s * 0.075
         b.draw.ellipse(
@@ -80,7 +80,7 @@ def chalk(b: Brush, x: float, y: float, s: float) -> None:
         )
 
 
-def socket(b: Brush, x: float, y: float, s: float) -> None:
+def draw_burnt_lamp_socket(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x, y - s * 0.72, s * 0.62, "#cbb893")
     b.draw_disc(x, y - s * 0.72, s * 0.5, "#8c7a60")
     b.draw_disc(x, y - s * 0.72, s * 0.38, "#2f2b28")
@@ -94,7 +94,7 @@ def socket(b: Brush, x: float, y: float, s: float) -> None:
         )
 
 
-def pipe(b: Brush, x: float, y: float, s: float) -> None:
+def draw_pipe(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a new pipe with two joints."""
     b.draw_line([(x - s, y - s * 0.25), (x + s * 0.3, y - s * 0.25), (x + s * 0.3, y - s * 1.2)], "#d9702e", s * 0.2)
     b.draw_line([(x - s, y - s * 0.29), (x + s * 0.25, y - s * 0.29)], "#ee9a5f", s * 0.04)
@@ -110,7 +110,7 @@ def pipe(b: Brush, x: float, y: float, s: float) -> None:
         )
 
 
-def paper(b: Brush, x: float, y: float, s: float) -> None:
+def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a sheet pinned to a notice board, with lines of text and a red seal."""
     left, top, width, high = x - s * 0.5, y - s * 1.4, s, s * 1.3
     b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + high + s * 0.12, "#8d6a4a", 14)
@@ -128,7 +128,7 @@ def paper(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_disc(left + s * px, top + s * 0.05, s * 0.03, WARM)
 
 
-def book(b: Brush, x: float, y: float, s: float) -> None:
+def draw_books(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a pile of books on a table."""
     b.draw_box(x - s * 1.1, y - s * 0.06, x + s * 1.1, y + s * 0.06, "#8c6240", 8)
     for row, colour in enumerate((GREEN, "#7d2f2a", BLUE, "#c9a35a")):
@@ -138,7 +138,7 @@ def book(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_box(x + s * 0.4 + shift, top + s * 0.03, x + s * 0.5 + shift, top + s * 0.12, PAPER)
 
 
-def hand(b: Brush, x: float, y: float, s: float) -> None:
+def draw_hand_on_rail(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line(
         [
             (x - s * 1.3, y - s * 0.35),
@@ -157,7 +157,7 @@ def hand(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_disc(px, py, s * 0.05, "#e8c3a4")
 
 
-def meter(b: Brush, x: float, y: float, s: float) -> None:
+def draw_meter_box(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wall-mounted meter box with a dial."""
     b.draw_box(x - s * 0.55, y - s * 1.3, x + s * 0.55, y - s * 0.2, STEEL, 20)
     b.draw_box(x - s * 0.48, y - s * 1.23, x + s * 0.48, y - s * 0.27, "#dfe5e1", 12)
@@ -172,7 +172,7 @@ def meter(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line([(x, y - s * 0.2), (x, y)], DARK_STEEL, s * 0.07)
 
 
-def door(b: Brush, x: float, y: float, s: float) -> None:
+def draw_door(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a door with light behind its pane."""
     b.draw_box(x - s * 0.52, y - s * 1.5, x + s * 0.52, y, "#7b5535", 8)
     b.draw_box(x - s * 0.45, y - s * 1.43, x + s * 0.45, y, GREEN, 6)
@@ -181,7 +181,7 @@ def door(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x + s * 0.33, y - s * 0.6, s * 0.05, YELLOW)
 
 
-def jars(b: Brush, x: float, y: float, s: float) -> None:
+def draw_bottles(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a row of bottles whose contents go from brown to clear."""
     b.draw_box(x - s * 1.05, y - s * 0.05, x + s * 1.05, y + s * 0.06, WOOD, 8)
     for step, colour in enumerate(("#8a6a3c", "#b7995f", "#d8c79a", "#dfe9e4")):
@@ -190,14 +190,14 @@ def jars(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_box(px - s * 0.08, y - s * 0.85, px + s * 0.08, y - s * 0.66, "#cfd8d3", 8)
 
 
-def boxes(b: Brush, x: float, y: float, s: float) -> None:
+def draw_stacked_boxes(b: Brush, x: float, y: float, s: float) -> None:
     for column, row in ((-0.5, 0), (0.1, 0), (0.7, 0), (-0.2, 1), (0.4, 1), (0.1, 2)):
         left, bottom = x + (column - 0.35) * s, y - row * s * 0.44
         b.draw_box(left, bottom - s * 0.42, left + s * 0.56, bottom, ("#cda977", "#c49a63", "#d6b888")[row], 6)
         b.draw_box(left + s * 0.23, bottom - s * 0.42, left + s * 0.33, bottom, "#b98a60")
 
 
-def speaker(b: Brush, x: float, y: float, s: float) -> None:
+def draw_loudspeaker(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_box(x - s * 0.45, y - s * 1.25, x + s * 0.45, y, INK, 18)
     b.draw_disc(x, y - s * 0.42, s * 0.3, DARK_STEEL)
     b.draw_disc(x, y - s * 0.42, s * 0.14, STEEL)
@@ -205,7 +205,7 @@ def speaker(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_box(x - s * 0.4, y - s * 0.76, x + s * 0.4, y - s * 0.68, RED, 4)
 
 
-def caps(b: Brush, x: float, y: float, s: float) -> None:
+def draw_helmets(b: Brush, x: float, y: float, s: float) -> None:
     """Draw three helmets or caps on a shelf."""
     b.draw_box(x - s * 1.1, y - s * 0.05, x + s * 1.1, y + s * 0.05, WOOD, 8)
     for step, colour in enumerate((YELLOW, BLUE, RED)):

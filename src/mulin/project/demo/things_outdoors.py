@@ -30,7 +30,7 @@ from mulin.project.demo.drawing import (
 )
 
 
-def post(b: Brush, x: float, y: float, s: float) -> None:
+def draw_street_lamps(b: Brush, x: float, y: float, s: float) -> None:
     for step in (-0.75, 0.0, 0.75):
         at, high = x + step * s, s * (1.25 - 0.25 * (step + 0.75))
         b.draw_glow(at + s * 0.2, y - high + s * 0.08, s * 0.38)
@@ -38,7 +38,7 @@ def post(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_box(at + s * 0.12, y - high, at + s * 0.3, y - high + s * 0.06, SURFACE, 6)
 
 
-def fence(b: Brush, x: float, y: float, s: float) -> None:
+def draw_fence(b: Brush, x: float, y: float, s: float) -> None:
     for step in range(9):
         px = x - s + step * s * 0.25
         b.draw_line([(px, y), (px, y - s * 0.62)], WOOD, s * 0.05)
@@ -46,7 +46,7 @@ def fence(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_line([(x - s * 1.1, y - s * high), (x + s * 1.1, y - s * high)], "#8c6240", s * 0.06)
 
 
-def bench(b: Brush, x: float, y: float, s: float) -> None:
+def draw_park_bench(b: Brush, x: float, y: float, s: float) -> None:
     for px in (-0.7, 0.7):
         b.draw_line([(x + px * s, y), (x + px * s, y - s * 0.42)], INK, s * 0.07)
     b.draw_box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, 10)
@@ -55,7 +55,7 @@ def bench(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_line([(x + px * s, y - s * 0.4), (x + px * s, y - s * 0.8)], WOOD, s * 0.05)
 
 
-def water(b: Brush, x: float, y: float, s: float) -> None:
+def draw_water(b: Brush, x: float, y: float, s: float) -> None:
     """Draw rippled water with a bank."""
     b.draw_box(x - s * 4, y - s * 0.55, x + s * 4, y + s * 2, WATER)
     b.draw_box(x - s * 4, y - s * 0.62, x + s * 4, y - s * 0.53, MOSS)
@@ -64,7 +64,7 @@ def water(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_line([(px, py), (px + s * b.chance.uniform(0.15, 0.5), py)], RIPPLE, s * 0.022)
 
 
-def boat(b: Brush, x: float, y: float, s: float) -> None:
+def draw_boat(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a small boat with a pole."""
     b.draw_polygon([(x - s, y - s * 0.35), (x + s, y - s * 0.35), (x + s * 0.7, y), (x - s * 0.7, y)], "#7b5535")
     b.draw_polygon(
@@ -73,7 +73,7 @@ def boat(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line([(x + s * 0.1, y - s * 1.3), (x + s * 0.75, y + s * 0.1)], "#c9a35a", s * 0.04)
 
 
-def tree(b: Brush, x: float, y: float, s: float) -> None:
+def draw_fruit_tree(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_polygon(
         [(x - s * 0.12, y), (x + s * 0.12, y), (x + s * 0.06, y - s * 0.8), (x - s * 0.06, y - s * 0.8)], "#7b5535"
     )
@@ -83,7 +83,7 @@ def tree(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_disc(x + b.chance.uniform(-0.5, 0.5) * s, y - b.chance.uniform(0.75, 1.4) * s, s * 0.035, YELLOW)
 
 
-def bamboo(b: Brush, x: float, y: float, s: float) -> None:
+def draw_bamboo(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a stand of bamboo or reeds."""
     for step in range(11):
         px = x - s + step * s * 0.2 + b.chance.uniform(-0.05, 0.05) * s
@@ -100,7 +100,7 @@ def bamboo(b: Brush, x: float, y: float, s: float) -> None:
             )
 
 
-def roof(b: Brush, x: float, y: float, s: float) -> None:
+def draw_repaired_roof(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a house whose roof has some new tiles."""
     b.draw_box(x - s * 0.8, y - s * 0.6, x + s * 0.8, y, "#eadfc9")
     b.draw_box(x - s * 0.16, y - s * 0.45, x + s * 0.16, y, "#7b5535")
@@ -120,7 +120,7 @@ def roof(b: Brush, x: float, y: float, s: float) -> None:
             b.draw_disc(px + row * s * 0.03, py, s * 0.075, "#d98d63" if new else "#75807f", 0.6)
 
 
-def car(b: Brush, x: float, y: float, s: float) -> None:
+def draw_van(b: Brush, x: float, y: float, s: float) -> None:
     body = b.chance.choice((SURFACE, "#d7e0dc", "#e2c79a"))
     b.draw_box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body, 26)
     b.draw_polygon(
@@ -140,14 +140,14 @@ def car(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_disc(x + px * s, y - s * 0.12, s * 0.07, STEEL)
 
 
-def ambulance(b: Brush, x: float, y: float, s: float) -> None:
-    car(b, x, y, s)
+def draw_ambulance(b: Brush, x: float, y: float, s: float) -> None:
+    draw_van(b, x, y, s)
     b.draw_box(x - s * 0.47, y - s * 0.66, x - s * 0.35, y - s * 0.4, RED)
     b.draw_box(x - s * 0.54, y - s * 0.59, x - s * 0.28, y - s * 0.47, RED)
     b.draw_box(x + s * 0.1, y - s * 0.8, x + s * 0.3, y - s * 0.71, BLUE, 8)
 
 
-def wheels(b: Brush, x: float, y: float, s: float) -> None:
+def draw_wheelchair_ramp(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wheelchair or pram on a ramp with a yellow line."""
     b.draw_polygon([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], STONE)
     b.draw_line([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], YELLOW, s * 0.05)
@@ -165,7 +165,7 @@ def wheels(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x + s * 0.45, y - s * 0.08, s * 0.09, INK)
 
 
-def people(b: Brush, x: float, y: float, s: float) -> None:
+def draw_people(b: Brush, x: float, y: float, s: float) -> None:
     """Draw five people from behind, so that no face is shown."""
     coats = (GREEN, WARM, BLUE, "#7d6b91", MOSS, "#8d6a4a", "#c9a35a")
     start = b.chance.randrange(len(coats))
@@ -179,7 +179,7 @@ def people(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_disc(x + px * s, top + r * 0.55, r * 0.6, SKIN, 0.7)
 
 
-def bin_(b: Brush, x: float, y: float, s: float) -> None:
+def draw_rubbish_bins(b: Brush, x: float, y: float, s: float) -> None:
     for px, colour, high in ((-0.55, MOSS, 0.75), (0.1, BLUE, 0.7), (0.7, BRICK, 0.5)):
         b.draw_polygon(
             [
@@ -200,7 +200,7 @@ def bin_(b: Brush, x: float, y: float, s: float) -> None:
         )
 
 
-def cover(b: Brush, x: float, y: float, s: float) -> None:
+def draw_manhole_cover(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x, y - s * 0.12, s * 0.8, "#4a5552", 0.42)
     b.draw_disc(x, y - s * 0.16, s * 0.74, DARK_STEEL, 0.4)
     for step in range(-3, 4):
@@ -212,7 +212,7 @@ def cover(b: Brush, x: float, y: float, s: float) -> None:
         )
 
 
-def lane(b: Brush, x: float, y: float, s: float) -> None:
+def draw_lane(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a lane in perspective with fresh road markings."""
     b.draw_polygon(
         [
@@ -238,7 +238,7 @@ def lane(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line([(x - s * 1.35, y + s * 0.7), (x - s * 0.2, y - s * 0.75)], YELLOW, s * 0.05)
 
 
-def cat(b: Brush, x: float, y: float, s: float) -> None:
+def draw_sitting_cat(b: Brush, x: float, y: float, s: float) -> None:
     coat = b.chance.choice(("#d38b4a", "#b98a60", "#5b5a57"))
     b.draw_polygon(
         [(x - s * 0.35, y), (x + s * 0.35, y), (x + s * 0.18, y - s * 0.65), (x - s * 0.18, y - s * 0.65)], coat
@@ -258,7 +258,7 @@ def cat(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line([(x + s * 0.3, y - s * 0.1), (x + s * 0.6, y - s * 0.2), (x + s * 0.62, y - s * 0.45)], coat, s * 0.09)
 
 
-def quilts(b: Brush, x: float, y: float, s: float) -> None:
+def draw_quilts(b: Brush, x: float, y: float, s: float) -> None:
     """Draw flowered quilts on a drying rack."""
     for px in (-1.0, 1.0):
         b.draw_line([(x + px * s, y), (x + px * s, y - s * 1.15)], STEEL, s * 0.06)
@@ -272,7 +272,7 @@ def quilts(b: Brush, x: float, y: float, s: float) -> None:
             )
 
 
-def stones(b: Brush, x: float, y: float, s: float) -> None:
+def draw_stacked_stones(b: Brush, x: float, y: float, s: float) -> None:
     for step in range(14):
         row = step // 5
         px = x - s * 0.95 + (step % 5) * s * 0.46 + row * s * 0.16
@@ -286,7 +286,7 @@ def stones(b: Brush, x: float, y: float, s: float) -> None:
         )
 
 
-def sign(b: Brush, x: float, y: float, s: float) -> None:
+def draw_arrow_sign(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wooden sign with an arrow."""
     b.draw_line([(x, y), (x, y - s * 0.8)], "#7b5535", s * 0.09)
     b.draw_box(x - s * 0.75, y - s * 1.3, x + s * 0.75, y - s * 0.75, WOOD, 14)

@@ -12,10 +12,10 @@ from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.records.days import to_local_date
 from mulin.project.demo.layout import COMMUNITIES
-from mulin.project.demo.neighbourhood import STREET_NAME, STREET_NAME_EN, Ground
+from mulin.project.demo.neighbourhood import STREET_NAME, STREET_NAME_EN, DemoPlaces
 
 OFFICE = "street:office"
-OF_THE_STREET = (
+SUBDISTRICT_UNITS = (
     ("construction", GroupKind.BUREAU, "城建办", "Construction Office"),
     ("civil", GroupKind.BUREAU, "民政办", "Civil Affairs Office"),
     ("environment", GroupKind.UNIT, "环卫所", "Sanitation Station"),
@@ -54,7 +54,7 @@ LEADERS = (
     (gettext_noop("办事处副主任"), "卜一平"),
     (gettext_noop("人大工委主任"), "计真"),
 )
-WHO_DOES_WHAT = (
+CATEGORY_ROUTES = (
     ("utilities", "street:water"),
     ("clean", "street:environment"),
     ("green", "street:river"),
@@ -64,15 +64,15 @@ WHO_DOES_WHAT = (
     ("care", "street:civil"),
     ("culture", "street:culture"),
 )
-OF_THE_COMPOUND = ("shared", "property")
+COMPOUND_CATEGORIES = ("shared", "property")
 
 
-def divide(ground: Ground, groups: dict[str, Group], *, by: Viewer, now: datetime) -> int:
+def seed_category_routes(ground: DemoPlaces, groups: dict[str, Group], *, by: Viewer, now: datetime) -> int:
     """Route categories to units by place and return the number of routes; the office handles the rest."""
-    lines = [(ground.street, category, groups[key]) for category, key in WHO_DOES_WHAT]
+    lines = [(ground.street, category, groups[key]) for category, key in CATEGORY_ROUTES]
     for plan in COMMUNITIES:
         unit = groups.get(f"{plan.code}:property") or groups[f"{plan.code}:committee"]
-        lines += [(ground.communities[plan.code], category, unit) for category in OF_THE_COMPOUND]
+        lines += [(ground.communities[plan.code], category, unit) for category in COMPOUND_CATEGORIES]
     for place, category, unit in lines:
         add_route(
             place=place,
@@ -86,7 +86,7 @@ def divide(ground: Ground, groups: dict[str, Group], *, by: Viewer, now: datetim
     return len(lines)
 
 
-def found(ground: Ground, now: datetime) -> dict[str, Group]:
+def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
     """Create the office, units, committees and property companies, and return the groups by key."""
     groups = {
         OFFICE: create_group(
@@ -110,7 +110,7 @@ def found(ground: Ground, now: datetime) -> dict[str, Group]:
             by=SYSTEM,
             now=now,
         )
-    for index, (name, kind, title, title_en) in enumerate(OF_THE_STREET):
+    for index, (name, kind, title, title_en) in enumerate(SUBDISTRICT_UNITS):
         key = f"street:{name}"
         groups[key] = create_group(
             key=key,

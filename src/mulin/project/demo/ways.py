@@ -9,17 +9,17 @@ from pathlib import Path
 from mulin.core.gate import SYSTEM
 from mulin.core.places import walking
 from mulin.core.places.models import Facility, Survey
-from mulin.project.demo.layout import inside_of, lat_e7, lon_e7
-from mulin.project.demo.neighbourhood import Ground
-from mulin.project.demo.streets import survey
+from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
+from mulin.project.demo.neighbourhood import DemoPlaces
+from mulin.project.demo.streets import build_walking_network
 
 DATA = Path(__file__).with_name("facilities.toml")
 
 
-def insert(ground: Ground, *, now: datetime) -> None:
+def seed_network_and_facilities(ground: DemoPlaces, *, now: datetime) -> None:
     """Store the demo's walking network and bulk-create its facilities."""
     town = ground.town
-    raw = survey(town)
+    raw = build_walking_network(town)
     Survey.objects.create(
         source="编出来的路网",
         ways=len(raw.flags),
@@ -31,15 +31,15 @@ def insert(ground: Ground, *, now: datetime) -> None:
     for code, table in tomllib.loads(DATA.read_text(encoding="utf-8")).items():
         outline = town.get_community_layout(code).outline
         for need, name, name_en, across, up, hours, step_free, capacity in table["facilities"]:
-            spot = inside_of(outline, across, up)
+            spot = interpolate_point(outline, across, up)
             rows.append(
                 Facility(
                     need=need,
                     name=name,
                     name_en=name_en,
                     place_path=ground.communities[code].path,
-                    lat_e7=lat_e7(spot),
-                    lon_e7=lon_e7(spot),
+                    lat_e7=compute_latitude_e7(spot),
+                    lon_e7=compute_longitude_e7(spot),
                     phone=f"000-0000-{len(rows) + 301:04d}",
                     hours=hours,
                     step_free=step_free,

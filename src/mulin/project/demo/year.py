@@ -50,30 +50,30 @@ from mulin.project.demo import (
     surveys,
     talks,
 )
-from mulin.project.demo.schedule import YEAR, day_of
+from mulin.project.demo.schedule import YEAR, get_demo_date
 from mulin.project.demo.stories import Story
-from mulin.project.demo.telling import Stage, Telling, form_key
-from mulin.project.tick import tick
+from mulin.project.demo.telling import DemoContext, StoryPlayer, build_story_form_token
+from mulin.project.tick import run_minute_tick
 
 EVERYDAY = Path(__file__).parent / "everyday"
-CARDS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
+CARD_PINS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
 MORNING = timedelta(hours=7, minutes=30)
 AFTER_MIDNIGHT = timedelta(minutes=1)
-EVERY, LAST = 28, 7  # nights between two whole ticks; last nights that all get a whole one
+FULL_TICK_INTERVAL, FINAL_FULL_TICKS = 28, 7  # nights between two whole ticks; last nights that all get a whole one
 
-Play = Iterator[datetime]
+Timeline = Iterator[datetime]
 
 
 @dataclass
-class Clock:
+class Simulation:
     """A scheduler that merges demo timelines in time order and runs the nightly jobs between days."""
 
     now: datetime
     today: date
-    queue: list[tuple[datetime, int, Play]] = field(default_factory=list)
+    queue: list[tuple[datetime, int, Timeline]] = field(default_factory=list)
     count: int = 0
 
-    def add_timeline(self, play: Play) -> None:
+    def add_timeline(self, play: Timeline) -> None:
         """Queue a timeline: a generator that yields the time of its next step and acts when resumed."""
         self.count += 1
         first = next(play, None)
@@ -98,14 +98,14 @@ class Clock:
             night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
             left = (self.today - to_local_date(night)).days
-            if left < LAST or left % EVERY == 0 or left == YEAR - 1:
-                tick(night)
+            if left < FINAL_FULL_TICKS or left % FULL_TICK_INTERVAL == 0 or left == YEAR - 1:
+                run_minute_tick(night)
             else:
-                short_night(night)
+                run_reduced_nightly_jobs(night)
             progress(night)
 
 
-def short_night(now: datetime) -> None:
+def run_reduced_nightly_jobs(now: datetime) -> None:
     """Run only the nightly jobs whose date shows in the register; the others wait for the next full tick."""
     today = to_local_date(now)
     running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
@@ -119,76 +119,89 @@ def short_night(now: datetime) -> None:
 
 
 @cache
-def everyday(name: str) -> list[dict[str, Any]]:
+def load_everyday_voices(name: str) -> list[dict[str, Any]]:
     """Load one TOML file of minor everyday voices."""
-    return list(stories.read(EVERYDAY / f"{name}.toml")["voice"])
+    return list(stories.read_toml_file(EVERYDAY / f"{name}.toml")["voice"])
 
 
 @cache
-def running() -> tuple[Story, ...]:
+def load_running_stories() -> tuple[Story, ...]:
     """Load the stories of matters still open today and of recent bursts of similar voices."""
     return tuple(story for name in ("running", "bursts") for story in stories.read_stories(EVERYDAY / f"{name}.toml"))
 
 
-def live(stage: Stage, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
+def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
     """Simulate the whole demo year, up to 7:30 on the day of the build."""
     today = stage.today
-    clock = Clock(start_of_day(day_of(today, 0)), today)
-    give_cards(stage, told, now=clock.now)
+    clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
+    issue_demo_cards(stage, told, now=clock.now)
     for story in told:
-        clock.add_timeline(Telling(story, stage).run_story())
-    small = Small(stage, {story.first.community for story in told})
-    associations.arrange(stage, small.communities, clock.now)
-    for index, raw in enumerate(everyday("answered")):
+        clock.add_timeline(StoryPlayer(story, stage).run_story())
+    small = EverydayVoiceSeeder(stage, {story.first.community for story in told})
+    associations.seed_associations(stage, small.communities, clock.now)
+    for index, raw in enumerate(load_everyday_voices("answered")):
         if raw["community"] in small.communities:
             clock.add_timeline(small.seed_handled_voice(index, raw))
-    for index, raw in enumerate(everyday("waiting")):
+    for index, raw in enumerate(load_everyday_voices("waiting")):
         if raw["community"] in small.communities:
             clock.add_timeline(small.seed_unhandled_voice(index, raw))
-    clock.add_timeline(passing_word(stage, clock.now))
-    clock.add_timeline(programs.live(stage, clock.now, small.communities))
-    for play in (*diaries.live(stage, small.communities), *hotline.live(stage, small.communities)):
+    clock.add_timeline(seed_notification_rounds(stage, clock.now))
+    clock.add_timeline(programs.seed_open311_reports(stage, clock.now, small.communities))
+    for play in (
+        *diaries.seed_diaries(stage, small.communities),
+        *hotline.seed_hotline_tickets(stage, small.communities),
+    ):
         clock.add_timeline(play)
-    for play in (*gathered(stage, told, small.communities), *holdings.live(stage, small.communities)):
+    for play in (
+        *seed_meetings(stage, told, small.communities),
+        *holdings.seed_collective_assets(stage, small.communities),
+    ):
         clock.add_timeline(play)
-    clock.add_timeline(surveys.needs(stage))
-    clock.add_timeline(surveys.canteen(stage))
-    clock.add_timeline(briefs.live(stage))
-    clock.add_timeline(distances.asked(stage))
-    clock.add_timeline(distances.kept(stage))
-    clock.add_timeline(elections.in_the_village(stage))
-    clock.add_timeline(methods.live(stage))
-    clock.add_timeline(circle.live(stage, small.communities))
-    clock.add_timeline(borrowing.live(stage, small.communities))
-    clock.add_timeline(faces.live(stage, small.communities))
-    for play in (*helping.live(stage, small.communities), *hours.live(stage), *articles.live(stage, small.communities)):
+    clock.add_timeline(surveys.seed_needs_survey(stage))
+    clock.add_timeline(surveys.seed_canteen_survey(stage))
+    clock.add_timeline(briefs.seed_briefs(stage))
+    clock.add_timeline(distances.seed_yearly_surveys(stage))
+    clock.add_timeline(distances.seed_monthly_indicators(stage))
+    clock.add_timeline(elections.seed_village_election(stage))
+    clock.add_timeline(methods.seed_working_methods(stage))
+    clock.add_timeline(circle.seed_facility_events(stage, small.communities))
+    clock.add_timeline(borrowing.seed_lending(stage, small.communities))
+    clock.add_timeline(faces.seed_branding_and_signs(stage, small.communities))
+    for play in (
+        *helping.seed_care_pairs(stage, small.communities),
+        *hours.seed_timebank(stage),
+        *articles.seed_articles(stage, small.communities),
+    ):
         clock.add_timeline(play)
-    for play in (*associations.live(stage, small.communities), *activities.live(stage, small.communities)):
+    for play in (
+        *associations.seed_association_year(stage, small.communities),
+        *activities.seed_activities(stage, small.communities),
+    ):
         clock.add_timeline(play)
     clock.run_until(start_of_day(today) + MORNING, progress)
-    governing.arrange(stage, start_of_day(today) + MORNING)
-    elections.today(stage, start_of_day(today) + MORNING)
-    tick(start_of_day(today) + MORNING)
+    governing.seed_self_government(stage, start_of_day(today) + MORNING)
+    elections.seed_election_today(stage, start_of_day(today) + MORNING)
+    run_minute_tick(start_of_day(today) + MORNING)
 
 
-def gathered(stage: Stage, told: Sequence[Story], communities: set[str]) -> Iterator[Play]:
+def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
     """Yield the timelines of the communities' talks, upcoming meetings and two long meeting stories."""
-    for talk in talks.load():
+    for talk in talks.load_talks():
         if talk.community in communities:
-            yield talks.live(stage, talk)
+            yield talks.seed_talk(stage, talk)
     if "GH" in communities:
-        yield ahead.today(stage)
+        yield ahead.seed_council_today(stage)
     if "YX" in communities:
-        yield ahead.soon(stage)
-        yield repairs.council(stage)
+        yield ahead.seed_upcoming_talk(stage)
+        yield repairs.seed_repair_budget_council(stage)
     for story in told:
         if story.key == parking.STORY:
-            yield parking.live(stage, story)
+            yield parking.seed_parking_story(stage, story)
         elif story.key == centre.STORY:
-            yield centre.live(stage)
+            yield centre.seed_community_centre(stage)
 
 
-def passing_word(stage: Stage, start: datetime) -> Play:
+def seed_notification_rounds(stage: DemoContext, start: datetime) -> Timeline:
     """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
     friday = to_local_date(start) + timedelta(days=(4 - to_local_date(start).weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
@@ -214,25 +227,25 @@ def passing_word(stage: Stage, start: datetime) -> Play:
         friday += timedelta(days=14 if (stage.today - friday).days < 90 else 28)
 
 
-def give_cards(stage: Stage, told: Sequence[Story], *, now: datetime) -> None:
+def issue_demo_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
     """Issue a neighbour card to the first resident who writes online in each of three communities."""
     for story in told:
         said = story.first
-        if said.channel == "web" and said.speaker and said.community in CARDS:
+        if said.channel == "web" and said.speaker and said.community in CARD_PINS:
             name = (said.community, said.speaker)
             if any(community == said.community for community, _ in stage.cards):
                 continue
             worker = stage.cast.get_worker(said.community, 0)
-            issue_neighbour_card(stage.get_speaker(said), by=worker, now=now, pin=CARDS[said.community])
+            issue_neighbour_card(stage.get_speaker(said), by=worker, now=now, pin=CARD_PINS[said.community])
             login = get_or_create_resident_login(stage.get_speaker(said), now=now)
             stage.cards[name] = build_login_viewer(login, today=to_local_date(now))
             stage.done += 1
 
 
-class Small:
+class EverydayVoiceSeeder:
     """The seeder of minor everyday voices, each spoken by a random resident of its community."""
 
-    def __init__(self, stage: Stage, communities: set[str]) -> None:
+    def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage = stage
         self.neighbours: dict[str, list[Person]] = {}
         this = stage.today.year
@@ -271,15 +284,15 @@ class Small:
             heard_at=now - timedelta(hours=5) if stack else now,
             with_slip=not box and stack is None,
             stack=stack,
-            key=form_key(key),
+            key=build_story_form_token(key),
         )
         self.stage.done += 1
         return slip.voice.thread.number
 
-    def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Play:
+    def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
         chance = random.Random(f"answered {index}")  # noqa: S311
-        at = start_of_day(day_of(self.stage.today, raw["day"])) + timedelta(
+        at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + timedelta(
             minutes=chance.randint(510, 990), seconds=index
         )
         yield at
@@ -295,7 +308,7 @@ class Small:
             intake.withdraw_voice(number=number, by=worker, now=then, forget=raw.get("forget", False))
         self.stage.done += 1
 
-    def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Play:
+    def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
         """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
         at = start_of_day(self.stage.today) + MORNING - timedelta(minutes=raw["before"])
         yield at
@@ -303,12 +316,12 @@ class Small:
         self._record_voice(raw, f"waiting-{index}", index, at, stack)
 
 
-def beginning(today: date) -> datetime:
+def compute_setup_time(today: date) -> datetime:
     """Return 9:00 on the day before the demo year starts, when its offices and logins are created."""
-    return start_of_day(day_of(today, 0)) - timedelta(days=1) + timedelta(hours=9)
+    return start_of_day(get_demo_date(today, 0)) - timedelta(days=1) + timedelta(hours=9)
 
 
-def latest_morning(now: datetime) -> datetime:
+def compute_demo_end_time(now: datetime) -> datetime:
     """Return the most recent 7:30 that has passed, which is when the demo year ends."""
     morning = start_of_day(to_local_date(now)) + MORNING
     return morning if morning <= now else start_of_day(to_local_date(now) - timedelta(days=1)) + MORNING

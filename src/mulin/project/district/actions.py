@@ -17,13 +17,13 @@ from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.refusals import Refusal, require, require_max_length
 from mulin.project.district import fetching, reading
-from mulin.project.district.addresses import read_address, read_token
+from mulin.project.district.addresses import parse_api_token, parse_street_url
 from mulin.project.district.client import NoAnswerError
-from mulin.project.district.entry_text import acting, lock_district
+from mulin.project.district.entry_text import district_transaction, lock_district
 from mulin.project.district.models import Alarm, Delivery, MethodCard, OfferState, Problem, Street
-from mulin.project.district.policies import RUN, SEE, need_whole
+from mulin.project.district.policies import RUN, SEE, require_sitewide_permission
 
-REASON = 500
+MAX_REASON_LENGTH = 500
 
 
 class NoAnswer(Refusal):
@@ -34,38 +34,38 @@ class NoAnswer(Refusal):
         self.problem = problem
 
 
-def need_district() -> None:
+def require_district_mode() -> None:
     """Refuse unless this is a district installation; a sub-district never queries another installation."""
     require(settings.MULIN_DISTRICT, _("这套睦邻不是区级的。请先在设置里写上 MULIN_DISTRICT=1，再重新启动。"))
 
 
-def _identify(address: str, token: str) -> dict[str, Any]:
-    need_district()
+def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
+    require_district_mode()
     try:
-        return fetching.fetch_status(address, token)
+        return fetching.fetch_street_status(address, token)
     except NoAnswerError as error:
         raise NoAnswer(error.problem) from error
 
 
-def _need_free(address: str, street: Street | None) -> None:
+def _require_unused_address(address: str, street: Street | None) -> None:
     other = Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
     require(other is None, _("这个地址现在登记的是%(name)s。请先更改它的地址，或者移除它。") % {"name": other})
 
 
-def _get_listed(street: Street) -> Street:
+def _reload_active_street(street: Street) -> Street:
     """Reload a sub-district's row, refusing if it was removed; the caller holds the district lock."""
     found = Street.objects.get(pk=street.pk)
     require(found.removed_at is None, _("这个街道已经移除了。"))
     return found
 
 
-def _save(street: Street) -> None:
+def _save_new_revision(street: Street) -> None:
     # A poll that began under the earlier revision is then discarded.
     street.revision += 1
     street.save()
 
 
-def _find_known(status: dict[str, Any], address: str) -> Street | None:
+def _find_known_street(status: dict[str, Any], address: str) -> Street | None:
     """Find a sub-district by register identity, else by name, so a new register cannot shed its witnessed codes."""
     named = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
     latest = named.order_by(F("removed_at").desc(nulls_first=True))
@@ -78,12 +78,12 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
     A sub-district already connected at this URL gets the new token. A removed one is restored, and is
     compared with the codes witnessed before.
     """
-    need_whole(by, RUN)
-    address, token = read_address(address), read_token(token)
-    status = _identify(address, token)
-    with acting(by, now) as acts:
-        street = _find_known(status, address)
-        _need_free(address, street)
+    require_sitewide_permission(by, RUN)
+    address, token = parse_street_url(address), parse_api_token(token)
+    status = _fetch_street_identity(address, token)
+    with district_transaction(by, now) as acts:
+        street = _find_known_street(status, address)
+        _require_unused_address(address, street)
         if street is None or street.removed_at:
             street = street or Street(identity=status["identity"], name=status["name"], added_at=now)
             street.position = (Street.objects.aggregate(last=Max("position"))["last"] or 0) + 1
@@ -96,67 +96,67 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
         elif reading.decrypt_token(street) != token:
             acts.add_entry("district.rekeyed", street=str(street.uuid))
         street.address, street.token, street.removed_at = address, reading.encrypt_token(token), None
-        _save(street)
-    reading.read_streets([street], now)
+        _save_new_revision(street)
+    reading.poll_streets([street], now)
     return Street.objects.get(pk=street.pk)
 
 
-def move_street(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
+def change_street_address(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
     """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
-    need_whole(by, RUN)
-    address, token = read_address(address), read_token(token) if token else reading.decrypt_token(street)
+    require_sitewide_permission(by, RUN)
+    address, token = parse_street_url(address), parse_api_token(token) if token else reading.decrypt_token(street)
     require(street.removed_at is None, _("这个街道已经移除了。"))
     require(token, Problem.KEY_LOST.label)
-    _need_free(address, street)  # before asking: another street is not sent this one's token
-    status = _identify(address, token)
-    with acting(by, now) as acts:
-        street = _get_listed(street)
+    _require_unused_address(address, street)  # before asking: another street is not sent this one's token
+    status = _fetch_street_identity(address, token)
+    with district_transaction(by, now) as acts:
+        street = _reload_active_street(street)
         require(
             status["identity"] == street.identity,
             _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
         )
-        _need_free(address, street)
+        _require_unused_address(address, street)
         street.address, street.token = address, reading.encrypt_token(token)
-        _save(street)
+        _save_new_revision(street)
         acts.add_entry("district.moved", street=str(street.uuid))
-    reading.read_streets([street], now)
+    reading.poll_streets([street], now)
 
 
-def replace_token(*, street: Street, token: str, by: Viewer, now: datetime) -> None:
+def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetime) -> None:
     """Store a new API token if the sub-district accepts it; a different register answering raises an alarm."""
-    need_whole(by, RUN)
-    token = read_token(token)
+    require_sitewide_permission(by, RUN)
+    token = parse_api_token(token)
     require(street.removed_at is None, _("这个街道已经移除了。"))
-    status = _identify(street.address, token)
-    with acting(by, now) as acts:
-        street = _get_listed(street)
+    status = _fetch_street_identity(street.address, token)
+    with district_transaction(by, now) as acts:
+        street = _reload_active_street(street)
         require(
             not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
         )
         street.token = reading.encrypt_token(token)
-        _save(street)
+        _save_new_revision(street)
         acts.add_entry("district.rekeyed", street=str(street.uuid))
-    reading.read_streets([street], now)
+    reading.poll_streets([street], now)
 
 
 def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
     """Stop polling a sub-district and delete its token; its witnessed codes and alarms are kept."""
-    need_whole(by, RUN)
-    with acting(by, now) as acts:
+    require_sitewide_permission(by, RUN)
+    with district_transaction(by, now) as acts:
         street = Street.objects.get(pk=street.pk)
         if street.removed_at is None:
             street.removed_at, street.token = now, ""
-            _save(street)
+            _save_new_revision(street)
             street.deliveries.filter(state=OfferState.QUEUED).delete()
             acts.add_entry("district.removed", street=str(street.uuid))
 
 
-def place_street(*, street: Street, position: int, by: Viewer) -> None:
+def reorder_street(*, street: Street, position: int, by: Viewer) -> None:
     """Move a sub-district to a position in the fixed display order, counted from 1."""
-    need_whole(by, RUN)
+    require_sitewide_permission(by, RUN)
     with transaction.atomic():
         lock_district()
-        street = _get_listed(street)
+        street = _reload_active_street(street)
         others = list(Street.objects.filter(removed_at=None).exclude(pk=street.pk).order_by("position", "pk"))
         others.insert(max(position, 1) - 1, street)
         for number, one in enumerate(others, 1):
@@ -164,10 +164,10 @@ def place_street(*, street: Street, position: int, by: Viewer) -> None:
         Street.objects.bulk_update(others, ["position"])
 
 
-def ask_reading(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) -> Job:
+def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) -> Job:
     """Queue an immediate poll of the given sub-districts, or of all."""
-    need_whole(by, SEE, RUN)
-    need_district()
+    require_sitewide_permission(by, SEE, RUN)
+    require_district_mode()
     return jobs.enqueue_job(
         reading.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
     )
@@ -175,10 +175,10 @@ def ask_reading(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) ->
 
 def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -> None:
     """Acknowledge an alarm with a reason; the alarm is kept, and the register records the reason's hash."""
-    need_whole(by, SEE, RUN)
-    reason = require_max_length(reason.strip(), REASON)
+    require_sitewide_permission(by, SEE, RUN)
+    reason = require_max_length(reason.strip(), MAX_REASON_LENGTH)
     require(reason, _("请写明查到的原因。"))
-    with acting(by, now) as acts:
+    with district_transaction(by, now) as acts:
         alarm = Alarm.objects.get(pk=alarm.pk)
         if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
             return
@@ -190,9 +190,9 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
         )
 
 
-def send_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
+def forward_method_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
     """Queue a method card for delivery to other sub-districts, skipping those already sent this revision."""
-    need_whole(by, SEE)
+    require_sitewide_permission(by, SEE)
     require(streets, _("请选择至少一个街道。"))
     require(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))
     with transaction.atomic():
@@ -200,9 +200,9 @@ def send_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: d
         require(MethodCard.objects.filter(pk=card.pk).exists(), _("这条工作法已被街道撤回。"))
         sent = card.deliveries.filter(revision__gte=card.revision).exclude(state=OfferState.UNREADABLE)
         done = set(sent.values_list("street", flat=True))
-        wanted = [_get_listed(one) for one in streets if one.pk not in done]
+        wanted = [_reload_active_street(one) for one in streets if one.pk not in done]
         for street in wanted:
             fresh = {"revision": card.revision, "state": OfferState.QUEUED, "asked_at": now}
             Delivery.objects.update_or_create(card=card, street=street, defaults=fresh)
         if wanted:
-            ask_reading(streets=wanted, by=by, now=now)
+            queue_street_poll(streets=wanted, by=by, now=now)

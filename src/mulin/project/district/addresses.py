@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 from mulin.core.refusals import Refusal, require
 from mulin.core.typed import normalize_input
 
-PORTS = {"https": 443, "http": 80}
-LONGEST = 200
+DEFAULT_PORTS = {"https": 443, "http": 80}
+MAX_ADDRESS_LENGTH = 200
 
 
 def is_loopback(host: str) -> bool:
@@ -23,10 +23,10 @@ def is_loopback(host: str) -> bool:
         return host == "localhost"
 
 
-def read_address(typed: str) -> str:
+def parse_street_url(typed: str) -> str:
     """Normalise a pasted URL to scheme, host and port, dropping its path and query.
 
-    >>> read_address(" HTTPS://Baiguo.example:443/desk/?x=1 "), read_address("http://[::1]:8001")
+    >>> parse_street_url(" HTTPS://Baiguo.example:443/desk/?x=1 "), parse_street_url("http://[::1]:8001")
     ('https://baiguo.example', 'http://[::1]:8001')
     """
     unreadable = _("地址写得不对。请从浏览器的地址栏整个复制，以 https:// 开头。")
@@ -35,17 +35,17 @@ def read_address(typed: str) -> str:
         host, port = (parts.hostname or "").removesuffix(".").encode("idna").decode(), parts.port
     except ValueError as error:
         raise Refusal(unreadable) from error
-    require(parts.scheme in PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)
+    require(parts.scheme in DEFAULT_PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)
     require("@" not in parts.netloc, _("地址里不要写账号和密码。"))
     require(
         parts.scheme == "https" or is_loopback(host), _("不在本机的街道必须用 https://，否则密钥会在路上被人看到。")
     )
     address = f"{parts.scheme}://{f'[{host}]' if ':' in host else host}"
-    require(len(address) <= LONGEST - len(":65535"), unreadable)
-    return address if port in {None, PORTS[parts.scheme]} else f"{address}:{port}"
+    require(len(address) <= MAX_ADDRESS_LENGTH - len(":65535"), unreadable)
+    return address if port in {None, DEFAULT_PORTS[parts.scheme]} else f"{address}:{port}"
 
 
-def read_token(typed: str) -> str:
+def parse_api_token(typed: str) -> str:
     """Validate a pasted API token, removing any spaces and line breaks."""
     token = "".join(normalize_input(typed).split())
     require(re.fullmatch(r"[A-Za-z0-9_-]{16,200}", token), _("这不像是密钥。请把街道签发的密钥整个复制过来。"))

@@ -16,7 +16,7 @@ class DistrictConfig(AppConfig):
         from mulin.project.district import entry_text, models, owed, policies, reading  # noqa: PLC0415
 
         appendonly.register_append_only_model(models.WitnessedCode)
-        policies.register()
-        entry_text.register()
-        owed.register()
-        reading.register()
+        policies.register_policies()
+        entry_text.register_entry_text()
+        owed.register_tasks()
+        reading.register_poll_job()

@@ -16,7 +16,7 @@ from mulin.project.district.models import Problem
 from mulin.project.district.shapes import ROOT
 
 CONNECT_SECONDS, ANSWER_SECONDS = 5.0, 20.0
-LARGEST = 8 * 2**20  # bytes
+MAX_RESPONSE_BYTES = 8 * 2**20  # bytes
 PROBLEMS: dict[int, Problem] = {
     HTTPStatus.BAD_REQUEST: Problem.WRONG_HOST,
     HTTPStatus.UNAUTHORIZED: Problem.REFUSED,
@@ -36,14 +36,14 @@ class NoAnswerError(Exception):
         self.problem = problem
 
 
-def _open(address: str) -> HTTPConnection:
+def _build_http_connection(address: str) -> HTTPConnection:
     parts = urlsplit(address)
     if parts.scheme == "https":
         return HTTPSConnection(parts.netloc, timeout=CONNECT_SECONDS, context=ssl.create_default_context())
     return HTTPConnection(parts.netloc, timeout=CONNECT_SECONDS)
 
 
-def _exchange(line: HTTPConnection, path: str, token: str, body: bytes | None) -> bytes:
+def _send_request(line: HTTPConnection, path: str, token: str, body: bytes | None) -> bytes:
     """Send one API request and read the response, with a timer because a socket timeout restarts at each byte."""
     plug, overdue = line.sock, threading.Event()
 
@@ -63,7 +63,7 @@ def _exchange(line: HTTPConnection, path: str, token: str, body: bytes | None) -
             line.request("POST", ROOT + path, body, {**headers, "Content-Type": "application/json"})
         with line.getresponse() as response:
             status = response.status
-            data = response.read(LARGEST + 1) if status == HTTPStatus.OK else b""
+            data = response.read(MAX_RESPONSE_BYTES + 1) if status == HTTPStatus.OK else b""
     except (OSError, HTTPException, ValueError) as error:
         raise NoAnswerError(Problem.SLOW if overdue.is_set() else Problem.UNREACHABLE) from error
     finally:
@@ -72,7 +72,7 @@ def _exchange(line: HTTPConnection, path: str, token: str, body: bytes | None) -
         raise NoAnswerError(Problem.SLOW)
     if status != HTTPStatus.OK:
         raise NoAnswerError(PROBLEMS.get(status) or PROBLEM_OF_CLASS.get(status // 100, Problem.INVALID))
-    if len(data) > LARGEST:
+    if len(data) > MAX_RESPONSE_BYTES:
         raise NoAnswerError(Problem.TOO_LARGE)
     return data
 
@@ -83,9 +83,9 @@ def request_street_api(address: str, token: str, path: str, sent: object = None)
     `address` must have been normalised by `read_address`.
     """
     try:
-        with closing(_open(address)) as line:
+        with closing(_build_http_connection(address)) as line:
             line.connect()
-            data = _exchange(line, path, token, None if sent is None else json.dumps(sent).encode())
+            data = _send_request(line, path, token, None if sent is None else json.dumps(sent).encode())
     except ssl.SSLCertVerificationError as error:
         raise NoAnswerError(Problem.CERTIFICATE) from error
     except (OSError, HTTPException) as error:

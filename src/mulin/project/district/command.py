@@ -10,30 +10,32 @@ from typing import Any
 
 from mulin.project.ready import prepare
 
-PAUSE = 2  # seconds between two tries of `add --wait`
+RETRY_SECONDS = 2  # seconds between two tries of `add --wait`
 
 
-def add_parser(commands: Any) -> None:
+def add_district_parser(commands: Any) -> None:
     steps = commands.add_parser("district", help="a district's view over streets").add_subparsers(
         dest="what", required=True
     )
     one = steps.add_parser("token", help="on a street: print a new key for the district")
     one.add_argument("--name", default="区级汇总", help="whose key it is")
-    one.set_defaults(run=run, step=_issue)
-    steps.add_parser("revoke", help="on a street: revoke every district key").set_defaults(run=run, step=_revoke)
+    one.set_defaults(run=run_district_command, step=_issue_district_key)
+    steps.add_parser("revoke", help="on a street: revoke every district key").set_defaults(
+        run=run_district_command, step=_revoke_district_keys
+    )
     one = steps.add_parser("add", help="on the district: add a street; its key is read from standard input")
     one.add_argument("address", metavar="URL")
     one.add_argument("--wait", type=int, default=0, metavar="SECONDS", help="keep trying while the street starts")
-    one.set_defaults(run=run, step=_add)
+    one.set_defaults(run=run_district_command, step=_add_street_with_retry)
 
 
-def run(args: argparse.Namespace) -> int:
+def run_district_command(args: argparse.Namespace) -> int:
     """Run a `mulin district` subcommand; return 0 on success and 2 on refusal."""
     prepare()
     from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.project.serving.obstacles import behind  # noqa: PLC0415
+    from mulin.project.serving.obstacles import count_pending_migrations  # noqa: PLC0415
 
-    if behind():
+    if count_pending_migrations():
         sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
         return 2
     try:
@@ -44,7 +46,7 @@ def run(args: argparse.Namespace) -> int:
     return 0
 
 
-def _issue(args: argparse.Namespace) -> str:
+def _issue_district_key(args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.access.actions import create_api_key  # noqa: PLC0415
@@ -57,7 +59,7 @@ def _issue(args: argparse.Namespace) -> str:
     ).token
 
 
-def _revoke(_args: argparse.Namespace) -> str:
+def _revoke_district_keys(_args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.access.actions import revoke_api_key  # noqa: PLC0415
@@ -71,7 +73,7 @@ def _revoke(_args: argparse.Namespace) -> str:
     return f"作废了 {len(keys)} 把区里的密钥。 District keys revoked: {len(keys)}."
 
 
-def _add(args: argparse.Namespace) -> str:
+def _add_street_with_retry(args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
@@ -90,6 +92,6 @@ def _add(args: argparse.Namespace) -> str:
         except actions.NoAnswer as silence:
             if silence.problem not in starting or time.monotonic() >= until:
                 raise
-            time.sleep(PAUSE)
+            time.sleep(RETRY_SECONDS)
         else:
             return f"已接入 added: {street.name} {street.address} {street.get_problem_display()}".rstrip()

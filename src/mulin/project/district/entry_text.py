@@ -15,7 +15,7 @@ from mulin.core.records import entry_text
 from mulin.core.refusals import Refusal
 
 KIND = "district"
-TELL = {
+ENTRY_SENTENCES = {
     "district.added": _("区里接入了一个街道"),
     "district.moved": _("更改了一个街道的地址"),
     "district.rekeyed": _("更换了一个街道的密钥"),
@@ -35,14 +35,14 @@ def get_top_place() -> Place:
 
 
 def lock_district() -> None:
-    """Take the same lock as `acting`, for a transaction that may write no register entry."""
+    """Take the same lock as `district_transaction`, for a transaction that may write no register entry."""
     Place.objects.select_for_update(no_key=True).get(pk=get_top_place().pk)
 
 
-def acting(by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
+def district_transaction(by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
     """Open a transaction on the district's register thread, which serialises all changes to sub-districts."""
     return write_place_entries(get_top_place().path, kind=KIND, title="区级汇总", by=by, now=now)
 
 
-def register() -> None:
-    entry_text.register((KIND,), lambda line: (str(TELL[line.verb]), ""))
+def register_entry_text() -> None:
+    entry_text.register((KIND,), lambda line: (str(ENTRY_SENTENCES[line.verb]), ""))

@@ -16,7 +16,7 @@ UNREADABLE = {Problem.INVALID, Problem.WRONG_HOST}  # a street's 400 or 422 to a
 
 
 @dataclass(frozen=True)
-class Question:
+class PollRequest:
     """The parameters of a poll; `entry` is the last entry witnessed, `cards` the files to send by delivery id."""
 
     address: str
@@ -27,7 +27,7 @@ class Question:
 
 
 @dataclass
-class Reading:
+class PollResult:
     """The valid parts of a sub-district's responses; after a `problem` the later parts are missing."""
 
     problem: str = ""
@@ -39,7 +39,7 @@ class Reading:
     delivered: dict[int, str] = field(default_factory=dict)
 
 
-def fetch_status(address: str, token: str) -> dict[str, Any]:
+def fetch_street_status(address: str, token: str) -> dict[str, Any]:
     """Fetch and validate a sub-district's status, including its identity, or raise `NoAnswerError`."""
     answer = client.request_street_api(address, token, "/status")
     try:
@@ -50,20 +50,20 @@ def fetch_status(address: str, token: str) -> dict[str, Any]:
         raise NoAnswerError(Problem.INVALID) from error
 
 
-def fetch_street_reading(question: Question) -> Reading:
+def fetch_street_reading(question: PollRequest) -> PollResult:
     """Fetch a sub-district's data, history first, so that broken figures cannot stop it being witnessed."""
-    reading, address, token, months = Reading(), question.address, question.token, question.months
+    reading, address, token, months = PollResult(), question.address, question.token, question.months
     if not token:
-        return Reading(Problem.KEY_LOST)
+        return PollResult(Problem.KEY_LOST)
     try:
-        reading.status = fetch_status(address, token)
-        reading.history = validation.read_history(
+        reading.status = fetch_street_status(address, token)
+        reading.history = validation.validate_history_response(
             client.request_street_api(address, token, f"/history?entry={question.entry}")
         )
         counted = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
-        reading.figures = validation.read_figures(counted, months)
+        reading.figures = validation.validate_figures_response(counted, months)
         measured = client.request_street_api(address, token, f"/distances?month={months[-2]}")
-        reading.distances = validation.read_distances(measured, months[-2])
+        reading.distances = validation.validate_distances_response(measured, months[-2])
     except NoAnswerError as error:
         reading.problem = error.problem
     except InvalidAnswerError:
@@ -71,14 +71,14 @@ def fetch_street_reading(question: Question) -> Reading:
     else:
         with suppress(NoAnswerError, InvalidAnswerError):  # the figures are fresh all the same; the next round retries
             for delivery, file in question.cards.items():
-                reading.delivered[delivery] = _deliver(question, file)
+                reading.delivered[delivery] = _deliver_method_card(question, file)
             reading.methods = validation.conform_to_schema(
                 client.request_street_api(address, token, "/methods"), shapes.METHODS
             )
     return reading
 
 
-def _deliver(question: Question, file: str) -> str:
+def _deliver_method_card(question: PollRequest, file: str) -> str:
     try:
         answer = client.request_street_api(question.address, question.token, "/offers", {"file": file})
     except NoAnswerError as error:

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.fields import WholeNumberField
 from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.project.district.actions import REASON
+from mulin.project.district.actions import MAX_REASON_LENGTH
 from mulin.project.district.models import Street
 
 
@@ -44,13 +44,15 @@ class PositionForm(forms.Form):
     position = WholeNumberField(label=_("排在第几个"), min_value=1, max_value=999)
 
 
-class ReasonForm(forms.Form):
+class AlarmReasonForm(forms.Form):
     """A form for the cause found when investigating an alarm."""
 
-    reason = forms.CharField(label=_("查到的原因"), max_length=REASON, widget=forms.Textarea(attrs={"rows": 3}))
+    reason = forms.CharField(
+        label=_("查到的原因"), max_length=MAX_REASON_LENGTH, widget=forms.Textarea(attrs={"rows": 3})
+    )
 
 
-class SendForm(forms.Form):
+class ForwardCardForm(forms.Form):
     """A form for choosing the sub-districts to offer a method card to."""
 
     streets: forms.ModelMultipleChoiceField[Street] = forms.ModelMultipleChoiceField(
@@ -62,7 +64,7 @@ class SendForm(forms.Form):
         self.fields["streets"].queryset = streets  # type: ignore[attr-defined]
 
 
-class AcceptForm(PlaceChoicesMixin):
+class AcceptOfferForm(PlaceChoicesMixin):
     """A form for the place that adopts an offered method card; a hidden field holds the revision displayed."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(

@@ -5,12 +5,12 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.menu import MenuEntry, MenuGroup, register
-from mulin.project.district.policies import RUN, SEE, holds
+from mulin.project.district.policies import RUN, SEE, has_sitewide_permission
 
 
-def sees_district(viewer: Viewer) -> bool:
+def may_see_district(viewer: Viewer) -> bool:
     """Return whether this is a district installation and the viewer has a district-wide role."""
-    return settings.MULIN_DISTRICT and holds(viewer, SEE, RUN)
+    return settings.MULIN_DISTRICT and has_sitewide_permission(viewer, SEE, RUN)
 
 
 register(
@@ -19,9 +19,9 @@ register(
         pgettext_lazy("menu", "全区概览"),
         MenuGroup.WORKBENCH,
         14,
-        when=sees_district,
+        when=may_see_district,
         tasks=("district.alarm",),
     ),
-    MenuEntry("district:streets", pgettext_lazy("menu", "街道接入"), MenuGroup.WORKBENCH, 15, when=sees_district),
-    MenuEntry("district:cards", pgettext_lazy("menu", "各街道工作法"), MenuGroup.WORKBENCH, 16, when=sees_district),
+    MenuEntry("district:streets", pgettext_lazy("menu", "街道接入"), MenuGroup.WORKBENCH, 15, when=may_see_district),
+    MenuEntry("district:cards", pgettext_lazy("menu", "各街道工作法"), MenuGroup.WORKBENCH, 16, when=may_see_district),
 )

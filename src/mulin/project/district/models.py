@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.language import choose_localized_name
 
-FRESH = timedelta(minutes=150)  # streets are read every hour; one round may be missed
+STALE_AFTER = timedelta(minutes=150)  # streets are read every hour; one round may be missed
 
 
 class Problem(models.TextChoices):
@@ -82,7 +82,7 @@ class Street(models.Model):
 
     def is_stale(self, now: datetime) -> bool:
         """Return whether the last poll failed or no figures have arrived recently."""
-        return bool(self.problem) or self.answered_at is None or now - self.answered_at > FRESH
+        return bool(self.problem) or self.answered_at is None or now - self.answered_at > STALE_AFTER
 
 
 class WitnessedCode(models.Model):

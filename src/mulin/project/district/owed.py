@@ -19,26 +19,26 @@ from mulin.project.district.policies import PUBLISH
 TIME_TO_DECIDE = timedelta(days=30)
 
 
-def _list_alarms(viewer: Viewer, _now: datetime) -> QuerySet[Alarm]:
+def _list_open_alarms(viewer: Viewer, _now: datetime) -> QuerySet[Alarm]:
     rows = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), viewer, "list")
     return rows if settings.MULIN_DISTRICT else rows.none()
 
 
-def _list_offers(viewer: Viewer, _now: datetime) -> QuerySet[Offer]:
+def _list_waiting_offers(viewer: Viewer, _now: datetime) -> QuerySet[Offer]:
     return gate.filter_visible(Offer.objects.filter(state=OfferState.WAITING), viewer, "list")
 
 
-def _decide_by(received: date) -> date:
+def _compute_offer_deadline(received: date) -> date:
     return received + TIME_TO_DECIDE
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="district.alarm",
             title=_("核查街道的历史记录告警"),
             verb="",
-            rows=_list_alarms,
+            rows=_list_open_alarms,
             day="raised_at",
             text="street__name",
             key="uuid",
@@ -50,9 +50,9 @@ def register() -> None:
             name="district.offer",
             title=_("查看区里推荐的工作法"),
             verb=PUBLISH,
-            rows=_list_offers,
+            rows=_list_waiting_offers,
             day="received_at",
-            due=_decide_by,
+            due=_compute_offer_deadline,
             text="title",
             key="uuid",
             icon="book-open",

@@ -15,20 +15,20 @@ from mulin.project.district.models import Alarm, MethodCard, Offer, Street
 SEE, RUN, PUBLISH = "office.see", "system.run", "press.publish"
 
 
-def holds(viewer: Viewer, *verbs: str) -> bool:
+def has_sitewide_permission(viewer: Viewer, *verbs: str) -> bool:
     """Return whether the viewer has one of the permissions for the whole installation, not just a community."""
     return viewer.ref == SYSTEM.ref or any(one.verb in verbs and one.path.count("/") <= 1 for one in viewer.grants)
 
 
-def need_whole(viewer: Viewer, *verbs: str) -> None:
+def require_sitewide_permission(viewer: Viewer, *verbs: str) -> None:
     """Raise Http404 unless the viewer has one of the permissions for the whole installation."""
-    if not holds(viewer, *verbs):
+    if not has_sitewide_permission(viewer, *verbs):
         raise Http404
 
 
-def need_view(viewer: Viewer) -> None:
+def require_district_access(viewer: Viewer) -> None:
     """Raise Http404 unless the viewer has site-wide access and this is, or once was, a district installation."""
-    need_whole(viewer, SEE, RUN)
+    require_sitewide_permission(viewer, SEE, RUN)
     if not (settings.MULIN_DISTRICT or Street.objects.exists()):
         raise Http404
 
@@ -38,14 +38,18 @@ class DistrictPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return all rows to a viewer with site-wide access, and none to anybody else."""
-        return rows if holds(viewer, SEE, RUN) else rows.none()
+        return rows if has_sitewide_permission(viewer, SEE, RUN) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: Model) -> bool:  # noqa: ARG002
         """Allow reading with either site-wide permission; any other action needs exactly that permission."""
-        return holds(viewer, SEE, RUN) if verb == "read" else verb in {SEE, RUN} and holds(viewer, verb)
+        return (
+            has_sitewide_permission(viewer, SEE, RUN)
+            if verb == "read"
+            else verb in {SEE, RUN} and has_sitewide_permission(viewer, verb)
+        )
 
 
-def register() -> None:
+def register_policies() -> None:
     for model in (Street, Alarm, MethodCard):
         gate.register(model, DistrictPolicy())
     gate.register(Offer, gate.PermissionPolicy(PUBLISH))

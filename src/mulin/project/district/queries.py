@@ -11,10 +11,10 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.project.district.models import Alarm, Street
 
-SILENT = timedelta(days=1)
+SILENT_AFTER = timedelta(days=1)
 
 
-def list_streets(viewer: Viewer) -> QuerySet[Street]:
+def list_active_streets(viewer: Viewer) -> QuerySet[Street]:
     """List the connected sub-districts in their fixed order, which is never a ranking."""
     return gate.filter_visible(Street.objects.filter(removed_at=None), viewer, "list").order_by("position", "pk")
 
@@ -26,5 +26,5 @@ def count_open_alarms() -> int:
 
 def count_silent_streets(now: datetime) -> int:
     """Count the sub-districts that have sent no figures for a day."""
-    silent = Q(answered_at__lt=now - SILENT) | Q(answered_at=None, added_at__lt=now - SILENT)
+    silent = Q(answered_at__lt=now - SILENT_AFTER) | Q(answered_at=None, added_at__lt=now - SILENT_AFTER)
     return Street.objects.filter(silent, removed_at=None).count() if settings.MULIN_DISTRICT else 0

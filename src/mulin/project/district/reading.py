@@ -24,12 +24,12 @@ from mulin.core.records.days import ZONE
 from mulin.core.refusals import catch_refusal
 from mulin.project.district import witnessing
 from mulin.project.district.entry_text import lock_district
-from mulin.project.district.fetching import Question, Reading, fetch_street_reading
+from mulin.project.district.fetching import PollRequest, PollResult, fetch_street_reading
 from mulin.project.district.models import Delivery, MethodCard, OfferState, Problem, Street
 
 JOB = "district.read"
-AT_ONCE = 5  # streets; those that hang then hold the worker up for a fifth of the time
-CARDS_AT_ONCE = 10
+CONCURRENT_POLLS = 5  # streets; those that hang then hold the worker up for a fifth of the time
+MAX_CARDS_PER_POLL = 10
 
 
 def encrypt_token(token: str) -> str:
@@ -45,14 +45,14 @@ def decrypt_token(street: Street) -> str:
         return ""
 
 
-def _build_question(street: Street, now: datetime) -> Question:
+def _build_poll_request(street: Street, now: datetime) -> PollRequest:
     queued = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
     months = [month.text for month in Period.ending_now(now, TREND_MONTHS).months]
-    cards = dict(queued.values_list("pk", "card__file")[:CARDS_AT_ONCE])
-    return Question(street.address, decrypt_token(street), months, street.head_seq, cards)
+    cards = dict(queued.values_list("pk", "card__file")[:MAX_CARDS_PER_POLL])
+    return PollRequest(street.address, decrypt_token(street), months, street.head_seq, cards)
 
 
-def _keep_cards(street: Street, files: Sequence[str]) -> None:
+def _replace_method_cards(street: Street, files: Sequence[str]) -> None:
     """Replace a sub-district's stored method cards, skipping files that this version cannot read."""
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
@@ -68,7 +68,7 @@ def _keep_cards(street: Street, files: Sequence[str]) -> None:
     )
 
 
-def _keep_deliveries(street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]) -> None:
+def _update_delivery_states(street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]) -> None:
     decided = {offer["card"]: offer for offer in offers}
     for pk, card, revision, before in street.deliveries.values_list("pk", "card__card", "revision", "state"):
         offer = decided.get(str(card))
@@ -77,22 +77,25 @@ def _keep_deliveries(street: Street, delivered: Mapping[int, str], offers: Seque
             Delivery.objects.filter(pk=pk).update(state=state)
 
 
-def _keep_answers(street: Street, reading: Reading, status: Mapping[str, Any], now: datetime) -> None:
+def _apply_poll_result(street: Street, reading: PollResult, status: Mapping[str, Any], now: datetime) -> None:
     if reading.history is not None:
         witnessing.witness_history(street, reading.history, now, replaced=status["identity"] != street.identity)
         street.identity = status["identity"]
-    witnessing.watch_verification(street, status, now)
-    street.status, street.name, street.name_en = canon.dumps(status), status["name"], status["name_en"]
+    witnessing.check_verification_findings(street, status, now)
+    street.status, street.name, street.name_en = canon.to_canonical_json(status), status["name"], status["name_en"]
     street.token = encrypt_token(decrypt_token(street))  # under the present secret key, should that have changed
     if not reading.problem:
-        street.figures, street.distances = canon.dumps(reading.figures), canon.dumps(reading.distances)
+        street.figures, street.distances = (
+            canon.to_canonical_json(reading.figures),
+            canon.to_canonical_json(reading.distances),
+        )
         street.answered_at = now
     if reading.methods is not None:
-        _keep_cards(street, reading.methods["files"])
-    _keep_deliveries(street, reading.delivered, reading.methods["offers"] if reading.methods else [])
+        _replace_method_cards(street, reading.methods["files"])
+    _update_delivery_states(street, reading.delivered, reading.methods["offers"] if reading.methods else [])
 
 
-def keep_reading(asked: Street, reading: Reading, now: datetime) -> None:
+def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None:
     """Store a sub-district's responses, unless its row has changed since the poll began.
 
     A response overtaken by a newer one would look like a shortened history.
@@ -107,40 +110,42 @@ def keep_reading(asked: Street, reading: Reading, now: datetime) -> None:
             if Street.objects.filter(identity=reading.status["identity"]).exclude(pk=street.pk).exists():
                 street.problem = Problem.OTHER
             else:
-                _keep_answers(street, reading, reading.status, now)
+                _apply_poll_result(street, reading, reading.status, now)
         street.save()
 
 
-def read_streets(streets: Sequence[Street], now: datetime) -> None:
+def poll_streets(streets: Sequence[Street], now: datetime) -> None:
     """Poll sub-districts in parallel and store the responses; no transaction stays open while waiting."""
-    questions = [_build_question(street, now) for street in streets]
-    with ThreadPoolExecutor(AT_ONCE) as pool:
+    questions = [_build_poll_request(street, now) for street in streets]
+    with ThreadPoolExecutor(CONCURRENT_POLLS) as pool:
         for street, reading in zip(streets, pool.map(fetch_street_reading, questions), strict=True):
-            keep_reading(street, reading, now)
+            store_poll_result(street, reading, now)
 
 
-def _run(work: JobRun) -> None:
+def _run_poll_job(work: JobRun) -> None:
     streets = Street.objects.filter(removed_at=None).order_by("pk")
     if "streets" in work.facts:
         streets = streets.filter(pk__in=work.facts["streets"])
-    while settings.MULIN_DISTRICT and (some := list(streets.filter(pk__gt=work.cursor.get("after", 0))[:AT_ONCE])):
+    while settings.MULIN_DISTRICT and (
+        some := list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
+    ):
         with work.held():
-            read_streets(some, work.now())
+            poll_streets(some, work.now())
         with work.step(done=work.job.done + len(some), size=streets.count(), after=some[-1].pk):
             pass
     work.report_counters(answered=streets.filter(problem="").count(), silent=streets.exclude(problem="").count())
 
 
-def ask_due(now: datetime) -> None:
+def queue_hourly_poll(now: datetime) -> None:
     """Queue this hour's poll of the sub-districts; called by the periodic tick."""
     if settings.MULIN_DISTRICT:
         jobs.enqueue_job(JOB, by=SYSTEM, now=now, key=f"{JOB}:{now.astimezone(ZONE):%Y-%m-%dT%H}")
 
 
-def register() -> None:
+def register_poll_job() -> None:
     jobs.register(
         JOB,
-        _run,
+        _run_poll_job,
         title=_("读取各街道的数据"),
         tells={"answered": _("有应答的街道"), "silent": _("未应答的街道")},
         leads_to=lambda _job: (reverse("district:overview"), _("查看全区概览")),

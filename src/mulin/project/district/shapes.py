@@ -6,7 +6,7 @@ from mulin.portal.api.shapes import MOMENT, YES_NO, Schema, build_array_schema, 
 
 FORMAT = 1  # raised only when a district of an earlier version would misread an answer; new fields do not raise it
 ROOT = "/api/v1/district"
-MONTHLY = (
+MONTHLY_COUNTS = (
     "opened",
     "delivered",
     "due",
@@ -19,11 +19,17 @@ MONTHLY = (
     "rated",
     "satisfied",
 )
-PART_OF = {"on_time": "due", "solved": "judged", "answered": "answer_due", "satisfied": "rated", "late": "running"}
-STANDING = ("running", "late", "week")
+DENOMINATOR_OF = {
+    "on_time": "due",
+    "solved": "judged",
+    "answered": "answer_due",
+    "satisfied": "rated",
+    "late": "running",
+}
+CURRENT_COUNTS = ("running", "late", "week")
 
 
-def _or_null(schema: Schema) -> Schema:
+def _make_nullable(schema: Schema) -> Schema:
     return {"anyOf": [schema, {"type": "null"}]}
 
 
@@ -45,29 +51,29 @@ STATUS = build_object_schema(
     name_en=NAME,
     version=WORD,
     backups_on=YES_NO,
-    backup=_or_null(build_object_schema(at=MOMENT, missing_files=COUNT)),
-    drill=_or_null(build_object_schema(at=MOMENT, passed=YES_NO)),
-    verification=_or_null(build_object_schema(at=MOMENT, findings=COUNT)),
+    backup=_make_nullable(build_object_schema(at=MOMENT, missing_files=COUNT)),
+    drill=_make_nullable(build_object_schema(at=MOMENT, passed=YES_NO)),
+    verification=_make_nullable(build_object_schema(at=MOMENT, findings=COUNT)),
 )
 HISTORY = build_object_schema(
     days=build_array_schema(
         build_object_schema(day=DAY, code={"type": "string", "pattern": "^[0-9A-Z]{4}(-[0-9A-Z]{4}){2}$"})
     ),
     head=build_object_schema(seq=COUNT, hash=HASH),
-    entry_hash=_or_null(HASH),
+    entry_hash=_make_nullable(HASH),
 )
 FIGURES = build_object_schema(
     months=build_array_schema(MONTH),
     least=COUNT,
     categories=build_array_schema(build_object_schema(code=WORD, name=NAME, name_en=NAME)),
-    monthly=build_array_schema(build_object_schema(month=MONTH, category=WORD, **dict.fromkeys(MONTHLY, COUNT))),
-    standing=build_array_schema(build_object_schema(category=WORD, **dict.fromkeys(STANDING, COUNT))),
+    monthly=build_array_schema(build_object_schema(month=MONTH, category=WORD, **dict.fromkeys(MONTHLY_COUNTS, COUNT))),
+    standing=build_array_schema(build_object_schema(category=WORD, **dict.fromkeys(CURRENT_COUNTS, COUNT))),
     requests=build_array_schema(build_object_schema(month=MONTH, heard=COUNT)),
     waiting=COUNT,
 )
-_SUM = build_object_schema(good=COUNT, n=COUNT, silent=COUNT, median=_or_null(COUNT))
+_SUM = build_object_schema(good=COUNT, n=COUNT, silent=COUNT, median=_make_nullable(COUNT))
 DISTANCES = build_object_schema(
-    month=_or_null(MONTH),
+    month=_make_nullable(MONTH),
     figures=build_array_schema(
         build_object_schema(
             key=WORD,
@@ -76,7 +82,7 @@ DISTANCES = build_object_schema(
             first=DAY,
             last=DAY,
             kept=_SUM,
-            recounted=_or_null(_SUM),
+            recounted=_make_nullable(_SUM),
             amounts=build_array_schema(build_object_schema(amount=COUNT, n=COUNT)),
         )
     ),

@@ -14,13 +14,13 @@ from mulin.core.language import choose_localized_name
 from mulin.core.records import definitions
 from mulin.core.records.definitions import DISTANCES, IndicatorDefinition
 from mulin.project.district.models import Street
-from mulin.project.district.shapes import MONTHLY, STANDING
+from mulin.project.district.shapes import CURRENT_COUNTS, MONTHLY_COUNTS
 
-USUAL_NAMES = {one.code: (one.name, one.name_en) for one in DEFAULT_CATEGORIES}
+STANDARD_CATEGORY_NAMES = {one.code: (one.name, one.name_en) for one in DEFAULT_CATEGORIES}
 
 
 @dataclass
-class Row:
+class StreetFigures:
     """One sub-district's figures; `counts` is None, not zero, if it sent no month of the period."""
 
     street: Street
@@ -31,10 +31,10 @@ class Row:
 
 
 @dataclass
-class Totals:
+class DistrictTotals:
     """The sums over the sub-districts that have sent figures."""
 
-    rows: list[Row] = field(default_factory=list)
+    rows: list[StreetFigures] = field(default_factory=list)
     counts: Counter[str] = field(default_factory=Counter)
     categories: dict[str, Counter[str]] = field(default_factory=lambda: defaultdict(Counter))
 
@@ -54,34 +54,34 @@ class Totals:
         return sum(sent) if sent else None
 
 
-def add_figures(streets: Sequence[Street], period: Sequence[str], now: datetime) -> Totals:
+def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: datetime) -> DistrictTotals:
     """Sum the sub-districts' figures for some months, matching standard categories by code and others by name."""
-    found = Totals()
+    found = DistrictTotals()
     for street in streets:
-        row = Row(street, street.is_stale(now))
+        row = StreetFigures(street, street.is_stale(now))
         found.rows.append(row)
         if not street.figures:
             continue
         sent = json.loads(street.figures)
         row.least, row.months = sent["least"], {month: Counter() for month in sent["months"]}
         for line in sent["monthly"]:
-            row.months[line["month"]].update({name: line[name] for name in MONTHLY})
+            row.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
         if not row.months.keys() & set(period):
             continue
         row.old, row.counts = row.old or period[-1] not in row.months, Counter()
-        names = {one["code"]: (one["name"], one["name_en"]) for one in sent["categories"]} | USUAL_NAMES
-        lines = [(line, MONTHLY) for line in sent["monthly"] if line["month"] in period]
-        for line, columns in [*lines, *((line, STANDING) for line in sent["standing"])]:
+        names = {one["code"]: (one["name"], one["name_en"]) for one in sent["categories"]} | STANDARD_CATEGORY_NAMES
+        lines = [(line, MONTHLY_COUNTS) for line in sent["monthly"] if line["month"] in period]
+        for line, columns in [*lines, *((line, CURRENT_COUNTS) for line in sent["standing"])]:
             category = choose_localized_name(*names.get(line["category"], (line["category"], "")))
             for counts in (row.counts, found.counts, found.categories[category]):
                 counts.update({name: line[name] for name in columns})
     return found
 
 
-def find_median(amounts: Mapping[int, int]) -> int | None:
+def compute_histogram_median(amounts: Mapping[int, int]) -> int | None:
     """Return the upper median of a value-to-count mapping, as a sub-district computes it.
 
-    >>> find_median({2: 3, 9: 1}), find_median({2: 1, 9: 1}), find_median({})
+    >>> compute_histogram_median({2: 3, 9: 1}), compute_histogram_median({2: 1, 9: 1}), compute_histogram_median({})
     (2, 9, None)
     """
     before = sum(amounts.values()) // 2
@@ -93,7 +93,7 @@ def find_median(amounts: Mapping[int, int]) -> int | None:
 
 
 @dataclass
-class Distance:
+class DistrictIndicator:
     """One indicator across sub-districts; `sent` holds those that used this month and definition version."""
 
     definition: IndicatorDefinition
@@ -108,10 +108,10 @@ class Distance:
         total: dict[str, Any] = {name: sum(one[name] for one in sums) for name in ("good", "n", "silent")}
         if self.definition.shape is definitions.Aggregation.MEDIAN:
             total["n"] = amounts.total()
-        return {**total, "median": find_median(amounts)} if sums else None
+        return {**total, "median": compute_histogram_median(amounts)} if sums else None
 
 
-def add_distances(streets: Sequence[Street]) -> tuple[date | None, list[Distance]]:
+def combine_distance_indicators(streets: Sequence[Street]) -> tuple[date | None, list[DistrictIndicator]]:
     """Return the latest month any sub-district stored, with its indicators; other months and versions are ignored."""
     answers = {street: json.loads(street.distances) for street in streets if street.distances}
     latest = max((one["month"] for one in answers.values() if one["month"]), default=None)
@@ -120,7 +120,9 @@ def add_distances(streets: Sequence[Street]) -> tuple[date | None, list[Distance
     month = date.fromisoformat(f"{latest}-01")
     lines = [(street, line) for street, one in answers.items() if one["month"] == latest for line in one["figures"]]
     return month, [
-        Distance(one, {street: it for street, it in lines if (it["key"], it["version"]) == (one.key, one.version)})
+        DistrictIndicator(
+            one, {street: it for street, it in lines if (it["key"], it["version"]) == (one.key, one.version)}
+        )
         for heading in DISTANCES
         for one in definitions.list_indicators_in_force(month)
         if one.heading == heading

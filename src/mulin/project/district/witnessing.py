@@ -8,12 +8,12 @@ from datetime import date, datetime
 from typing import Any
 
 from mulin.core.gate import SYSTEM
-from mulin.project.district.entry_text import acting
+from mulin.project.district.entry_text import district_transaction
 from mulin.project.district.models import Alarm, Street, WitnessedCode
 
 
 @dataclass
-class Difference:
+class CodeComparison:
     """The result of comparing daily check codes: the rows to add, and the days changed or missing."""
 
     rows: dict[date, str] = field(default_factory=dict)
@@ -21,7 +21,7 @@ class Difference:
     gone: list[date] = field(default_factory=list)
 
 
-def compare_days(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]) -> Difference:
+def compare_daily_codes(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]) -> CodeComparison:
     """Compare a sub-district's daily check codes with the recorded rows, given in the order they were seen.
 
     Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
@@ -30,7 +30,7 @@ def compare_days(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]
     last_row, last_code = dict[date, str](), dict[date, str]()
     for day, code in witnessed:
         last_row[day], last_code[day] = code, code or last_code.get(day, "")
-    found, latest = Difference(), max(last_row, default=date.min)
+    found, latest = CodeComparison(), max(last_row, default=date.min)
     for day in sorted(last_row.keys() | sent.keys()):
         code = sent.get(day, "")
         if code == last_row.get(day):
@@ -43,9 +43,9 @@ def compare_days(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]
     return found
 
 
-def raise_alarm(street: Street, kind: Alarm.Kind, now: datetime, **facts: Any) -> None:
+def record_history_alarm(street: Street, kind: Alarm.Kind, now: datetime, **facts: Any) -> None:
     """Create an alarm about a sub-district, and record it in the district's own register."""
-    with acting(SYSTEM, now) as acts:
+    with district_transaction(SYSTEM, now) as acts:
         alarm = Alarm.objects.create(street=street, kind=kind, raised_at=now, **facts)
         acts.add_entry("district.alarm", street=str(street.uuid), alarm=str(alarm.uuid), kind=kind.value)
 
@@ -57,7 +57,7 @@ def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *
     day: the entry that was last before must still have its hash.
     """
     sent = {date.fromisoformat(row["day"]): row["code"] for row in history["days"]}
-    found = compare_days(street.codes.order_by("pk").values_list("day", "code"), sent)
+    found = compare_daily_codes(street.codes.order_by("pk").values_list("day", "code"), sent)
     WitnessedCode.objects.bulk_create(
         WitnessedCode(street=street, day=day, code=code, seen_at=now) for day, code in found.rows.items()
     )
@@ -67,7 +67,7 @@ def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *
     rewritten = street.head_seq and not (same_head and history["entry_hash"] == street.head_hash)
     if replaced or shorter or rewritten or days:
         kind = Alarm.Kind.SHORTENED if shorter or found.gone else Alarm.Kind.CHANGED
-        raise_alarm(
+        record_history_alarm(
             street,
             Alarm.Kind.REPLACED if replaced else kind,
             now,
@@ -79,8 +79,8 @@ def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *
     street.head_seq, street.head_hash = head["seq"], head["hash"]
 
 
-def watch_verification(street: Street, status: Mapping[str, Any], now: datetime) -> None:
+def check_verification_findings(street: Street, status: Mapping[str, Any], now: datetime) -> None:
     """Raise an alarm if a sub-district's own verification finds more; an in-place edit changes no daily code."""
     before, after = ((one.get("verification") or {}).get("findings", 0) for one in (street.last_status, status))
     if after > before:
-        raise_alarm(street, Alarm.Kind.UNVERIFIED, now)
+        record_history_alarm(street, Alarm.Kind.UNVERIFIED, now)

@@ -14,7 +14,7 @@ class ImportsConfig(AppConfig):
         """Register the imports' policies, personal data, retention rules and background jobs."""
         from mulin.project.imports import background, kept, personal_data, policies  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        kept.register()
-        background.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        kept.register_undo_values()
+        background.register_import_jobs()

@@ -22,7 +22,7 @@ _COMMITTEE = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务�
 
 
 @dataclass(frozen=True, slots=True)
-class Home:
+class ResolvedHome:
     """A resolved address: an existing place, or a door (flat) still to be created in a building.
 
     `entrance` is set if the address named an entrance but the door is registered without one.
@@ -38,7 +38,7 @@ class Home:
         return intern(f"{self.place.path}{self.door.code}/") if self.door else self.place.path
 
 
-class Atlas:
+class PlaceIndex:
     """An index of places by path and name, and of buildings and doors by number unless `doors` is false."""
 
     def __init__(self, *, doors: bool = True, buildings: bool = False) -> None:
@@ -117,7 +117,7 @@ class Atlas:
         if written and written.unit and len(houses) == 1 and (door := self._doors.get((houses[0].path, written.door))):
             self._entrances[door.path].add(written.unit)
 
-    def resolve_address(self, community: Place, text: str, field: str) -> Home:
+    def resolve_address(self, community: Place, text: str, field: str) -> ResolvedHome:
         """Resolve an address to a door or building; the door may still have to be created.
 
         Raises
@@ -136,7 +136,7 @@ class Atlas:
             raise Wrong(field, _("有几处 %(n)s 幢，请在前面写上小区的名字。") % {"n": written.building})
         return self._find_door(houses[0], written, field)
 
-    def plan_home(self, community: Place, estate: str, name: str, written: address.Address) -> Home:
+    def plan_home(self, community: Place, estate: str, name: str, written: address.Address) -> ResolvedHome:
         """Resolve a home in the named estate and building, planning any missing place as an unsaved object."""
         parent = community
         if estate:
@@ -161,7 +161,7 @@ class Atlas:
         children[code] = self.by_path[place.path] = place
         return place
 
-    def list_planned_places(self, homes: Iterable[Home]) -> list[Place]:
+    def list_planned_places(self, homes: Iterable[ResolvedHome]) -> list[Place]:
         """List the unsaved estates and buildings that contain the given homes, parents first."""
         paths = {path for home in homes if home.place.pk is None for path in list_path_prefixes(home.place.path)}
         return [self.by_path[path] for path in sorted(paths) if self.by_path[path].pk is None]
@@ -174,18 +174,18 @@ class Atlas:
         """Return the registered buildings that an address may refer to."""
         return self._match_address(community, text)[0]
 
-    def _find_door(self, house: Place, written: address.Address, field: str) -> Home:
+    def _find_door(self, house: Place, written: address.Address, field: str) -> ResolvedHome:
         if not written.door:
-            return Home(house)
+            return ResolvedHome(house)
         exact = self._doors.get((house.path, written.code))
         if exact:
-            return Home(exact)
+            return ResolvedHome(exact)
         near = self._numbers.get((house.path, written.door), []) if address.has_numbered_entrances(house.name) else []
         if written.unit:
             near = [door for door in near if door.code == written.door and len(self._entrances[door.path]) < 2]
         if len(near) > 1:
             raise Wrong(field, _("%(house)s有几个 %(n)s，请写明单元。") % {"house": house.name, "n": written.door})
-        return Home(near[0], entrance=written.unit) if near else Home(house, written)
+        return ResolvedHome(near[0], entrance=written.unit) if near else ResolvedHome(house, written)
 
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""

@@ -25,47 +25,57 @@ from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.imports import history, memory, returned, staging, undoing
-from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located
+from mulin.project.imports.lists import (
+    IMPORT_TYPES,
+    ImportType,
+    import_list,
+    prepare_import_draft,
+    with_coordinate_system,
+)
 from mulin.project.imports.models import Import
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet import read
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet import read_spreadsheet
 
-KIND, UNDO = "import.list", "import.undo"
-BEAT = 1000  # rows checked between two signs of life
+IMPORT_JOB, UNDO_JOB = "import.list", "import.undo"
+HEARTBEAT_ROWS = 1000  # rows checked between two signs of life
 
 
-def run(work: JobRun) -> None:
+def run_import_job(work: JobRun) -> None:
     """Validate an uploaded list, then import its valid rows."""
-    kind, upload = KINDS[work.facts["list"]], work.facts["upload"]
+    kind, upload = IMPORT_TYPES[work.facts["list"]], work.facts["upload"]
     if work.cursor.get("row", 0) < work.facts["rows"]:
-        by = _asker(work, kind)
-        staged = staging.find(UUID(upload), owner=by.ref, now=work.now())
+        by = _get_requesting_viewer(work, kind)
+        staged = staging.find_staged_upload(UUID(upload), owner=by.ref, now=work.now())
         if staged is None:
-            _end(work)
+            _finish_import_record(work)
             raise Refusal(_("上传的名单已经不在了，请再上传一次。"))
-        kind = located(kind, staged.coordinates)
-        sheet = returned.without_reasons(read(staged.data, sheet=staged.sheet, longest=kind.longest))
+        kind = with_coordinate_system(kind, staged.coordinates)
+        sheet = returned.strip_reasons_and_examples(
+            read_spreadsheet(staged.data, sheet=staged.sheet, longest=kind.longest)
+        )
         community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
         columns = work.facts["columns"]
-        draft = ask_questions(kind, sheet, columns, by=by, community=community, given=staged.answers)
+        draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged.answers)
         if draft.open_questions:
-            _end(work)
+            _finish_import_record(work)
             raise Refusal(_("还有问题没有回答：%(question)s") % {"question": draft.open_questions[0].text})
         if "source" not in work.cursor:
-            _check(work, kind, draft)
-            _begin(
+            _validate_whole_list(work, kind, draft)
+            _begin_import_record(
                 work,
                 staged,
                 by,
-                memory.recall(kind.code, sheet.head, by).with_latest_choices(sheet.head, columns, draft),
+                memory.load_remembered_choices(kind.code, sheet.head, by).with_latest_choices(
+                    sheet.head, columns, draft
+                ),
             )
-        _write(work, kind, draft)
-    _end(work)
-    if not staging.problems_of(upload):
-        staging.drop(upload)
+        _write_rows_in_batches(work, kind, draft)
+    _finish_import_record(work)
+    if not staging.load_upload_problems(upload):
+        staging.delete_staged_upload(upload)
 
 
-def _asker(work: JobRun, kind: Kind) -> Viewer:
+def _get_requesting_viewer(work: JobRun, kind: ImportType) -> Viewer:
     """Return the user who requested the import, with today's permissions; raise Http404 if these are lacking."""
     by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
     if not by.can_somewhere(kind.verb):
@@ -73,11 +83,11 @@ def _asker(work: JobRun, kind: Kind) -> Viewer:
     return by
 
 
-def _check(work: JobRun, kind: Kind, draft: Draft) -> None:
+def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
     """Validate the whole list before any row is written, and store the problems with the upload."""
 
     def send_heartbeat(done: int, _of: int) -> None:
-        if done % BEAT == 0:
+        if done % HEARTBEAT_ROWS == 0:
             # An empty step is the job's sign of life during a long validation.
             with work.step():
                 pass
@@ -88,17 +98,19 @@ def _check(work: JobRun, kind: Kind, draft: Draft) -> None:
     if kind.batch and not kind.partly:  # the others are checked when they are written
         job = kind.make(by=draft.by, now=work.now(), community=draft.community)
         problems = job.check(sheet, draft.mapped, send_heartbeat).problems
-    staging.set_problems(work.facts["upload"], problems)
+    staging.save_upload_problems(work.facts["upload"], problems)
     if sheet.lines and len({one.line for one in problems}) == len(sheet.lines):
         raise Refusal(_("每一行都要改，什么都还没有存。"))
 
 
-def _begin(work: JobRun, staged: staging.Staged, by: Viewer, choices: memory.Memory) -> None:
+def _begin_import_record(
+    work: JobRun, staged: staging.StagedUpload, by: Viewer, choices: memory.RememberedChoices
+) -> None:
     """Create the upload's `Import` row, refusing an upload that was already imported."""
     with work.step(done=0, size=work.facts["rows"]) as step:
         if Import.objects.filter(upload=staged.uuid).exists():
             raise Refusal(_("这份名单已经导入过了。"))
-        source = history.begin(
+        source = history.create_import_record(
             kind=staged.kind,
             name=staged.name,
             sheet=staged.sheet,
@@ -111,25 +123,25 @@ def _begin(work: JobRun, staged: staging.Staged, by: Viewer, choices: memory.Mem
         step.cursor["source"] = source.pk
 
 
-def _end(work: JobRun) -> None:
+def _finish_import_record(work: JobRun) -> None:
     """Mark the import as finished, so that the rows written so far can be undone."""
     for source in Import.objects.filter(pk=work.cursor.get("source", 0), state=Import.State.WRITING):
-        history.finish(source)
+        history.mark_import_done(source)
 
 
-def _write(work: JobRun, kind: Kind, draft: Draft) -> None:
+def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
     """Write the valid rows in batches; rows that have become invalid since the check are skipped and reported."""
     sheet = draft.sheet
     rows, upload = len(sheet.lines), work.facts["upload"]
     size, source = kind.batch or rows, Import.objects.get(pk=work.cursor["source"])
-    known = staging.problems_of(upload)
+    known = staging.load_upload_problems(upload)
     for start in range(work.cursor.get("row", 0), rows, size):
         end = min(start + size, rows)
         part = sheet.slice_rows(start, end)
         here = {line.number for line in part.lines}
-        told = {name: work.told.get(name, 0) for name in TELLS}
+        told = {name: work.told.get(name, 0) for name in RESULT_LABELS}
         with work.step(done=end, size=rows, row=end):
-            plan = bring_in(
+            plan = import_list(
                 kind,
                 part,
                 draft.mapped,
@@ -147,12 +159,12 @@ def _write(work: JobRun, kind: Kind, draft: Draft) -> None:
                 "same": plan.same,
                 "left_out": len({one.line for one in plan.problems}),
             }
-            work.report_counters(**{name: told[name] + found[name] for name in TELLS})
+            work.report_counters(**{name: told[name] + found[name] for name in RESULT_LABELS})
             known = sorted([*(one for one in known if one.line not in here), *plan.problems], key=lambda one: one.line)
-            staging.set_problems(upload, known)
+            staging.save_upload_problems(upload, known)
 
 
-def take_back(work: JobRun) -> None:
+def run_undo_job(work: JobRun) -> None:
     """Undo a long import in batches of a few hundred rows."""
     source = Import.objects.get(uuid=work.facts["import"])
     by, more = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now())), True
@@ -160,10 +172,10 @@ def take_back(work: JobRun) -> None:
     while more:
         done = min(done + undoing.CHUNK, size)
         with work.step(done=done, size=size, row=done):
-            more = undoing.step(source, by=by, now=work.now())
+            more = undoing.undo_next_batch(source, by=by, now=work.now())
 
 
-TELLS: dict[str, Text] = {
+RESULT_LABELS: dict[str, Text] = {
     "new": gettext_lazy("新的"),
     "changed": gettext_lazy("改了的"),
     "same": gettext_lazy("没变的"),
@@ -171,11 +183,11 @@ TELLS: dict[str, Text] = {
 }
 
 
-def _title(job: Job) -> Text:
-    return _("导入%(what)s") % {"what": str(KINDS[job.asked["list"]].title).lower()}
+def _get_import_job_title(job: Job) -> Text:
+    return _("导入%(what)s") % {"what": str(IMPORT_TYPES[job.asked["list"]].title).lower()}
 
 
-def _onward(job: Job) -> tuple[str, Text] | None:
+def _build_import_result_link(job: Job) -> tuple[str, Text] | None:
     source = Import.objects.filter(upload=job.asked["upload"]).first()
     if source is not None:
         return reverse("imports:one", args=[source.uuid]), _("看看存了什么")
@@ -184,18 +196,24 @@ def _onward(job: Job) -> tuple[str, Text] | None:
     return reverse(f"imports:{job.asked['list']}"), _("再导入一份")
 
 
-def _back(job: Job) -> tuple[str, Text] | None:
+def _build_undo_result_link(job: Job) -> tuple[str, Text] | None:
     return reverse("imports:one", args=[job.asked["import"]]), _("看看撤销了什么")
 
 
-def register() -> None:
+def register_import_jobs() -> None:
     jobs.register(
-        KIND,
-        run,
+        IMPORT_JOB,
+        run_import_job,
         title=gettext_lazy("导入名单"),
-        title_for=_title,
-        tells=TELLS,
-        leads_to=_onward,
+        title_for=_get_import_job_title,
+        tells=RESULT_LABELS,
+        leads_to=_build_import_result_link,
         lease=timedelta(minutes=5),
     )
-    jobs.register(UNDO, take_back, title=gettext_lazy("撤销导入"), leads_to=_back, lease=timedelta(minutes=5))
+    jobs.register(
+        UNDO_JOB,
+        run_undo_job,
+        title=gettext_lazy("撤销导入"),
+        leads_to=_build_undo_result_link,
+        lease=timedelta(minutes=5),
+    )

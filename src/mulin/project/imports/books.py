@@ -19,15 +19,15 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require_max_length
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
-from mulin.project.imports.row_numbers import compare_names, find_row_numbers
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.project.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.project.imports.states import ENDED, ENDED_WORDS
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import BOOKS, Mapped
 
-ENDINGS = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
-_SOME = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本
+ENDED_STATES = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
+_PARTIAL_COUNT = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本
 
 
 class BooksImport:
@@ -48,18 +48,18 @@ class BooksImport:
         self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
         self._changing: list[tuple[Copy, str]] = []
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         copies, self._lines = Copy.objects.filter(home__in=self._stations), []
         listed = copies.values_list("home", "barcode", "item__title")
         self._labelled = {(home, code): (title, 0) for home, code, title in listed}
         counts = copies.values_list("home", "item__key").annotate(Count("pk"))
         self._there = Counter({(home, key): count for home, key, count in counts})
-        ended = copies.filter(state__in=ENDINGS).values_list("home", "item__key", "state").annotate(Count("pk"))
+        ended = copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
         self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
         self._listed_before, self._changing = set(self._there), []
         self._row_numbers = self._find_false_barcodes(sheet, mapped)
-        plan = walk(sheet, BOOKS, mapped, self._plan_book_row, progress)
+        plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row, progress)
         if self._row_numbers:
             said = _("“%(column)s”只是这份表的行号，没有当作条码。这些书会得到新的条码，过后打印标签。")
             plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
@@ -78,7 +78,7 @@ class BooksImport:
         stored = {
             code: build_name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes
         }
-        return numbers if {"1", "2"} <= numbers or compare_names(titles, stored).is_another_list else set()
+        return numbers if {"1", "2"} <= numbers or compare_names_by_number(titles, stored).is_another_list else set()
 
     def _get_lending_station(self, text: str) -> Station:
         if text:
@@ -92,18 +92,18 @@ class BooksImport:
             raise Wrong("station", said % {"names": names})
         return found[0]
 
-    def _plan_book_row(self, row: Row) -> str:
+    def _plan_book_row(self, row: ImportRow) -> str:
         facts = ItemDetails(
-            title=row.parse_field("title", "", _title, row.text("title")),
-            author=row.parse_field("author", "", _short, row.text("author"), 120),
-            publisher=row.parse_field("publisher", "", _short, row.text("publisher"), 120),
+            title=row.parse_field("title", "", _parse_book_title, row.text("title")),
+            author=row.parse_field("author", "", _clean_limited_text, row.text("author"), 120),
+            publisher=row.parse_field("publisher", "", _clean_limited_text, row.text("publisher"), 120),
             year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
             isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
             call_number=row.parse_field("call_number", "", classes.parse_call_number, row.text("call_number")),
         )
         label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
         code = row.parse_field("barcode", "", codes.parse_barcode, label)
-        count = row.parse_field("count", 1, _count, row.text("count"))
+        count = row.parse_field("count", 1, _parse_copy_count, row.text("count"))
         station = row.parse_field("station", None, self._get_lending_station, collapse_whitespace(row.text("station")))
         if row.faults or station is None:
             return ""
@@ -119,9 +119,9 @@ class BooksImport:
         self._lines += [NewCopy(facts, station)] * new
         return "new" if new else "same"
 
-    def _plan_ended_copies(self, line: NewCopy, count: int, row: Row) -> str:
+    def _plan_ended_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
         """Plan a row of copies without barcodes that are lost, withdrawn or broken."""
-        if count > 1 and _SOME.search(row.text(ENDED_WORDS)):
+        if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
             said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
             raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})
         known = (line.station.pk, line.facts.compute_key(line.station))
@@ -134,7 +134,7 @@ class BooksImport:
         self._there[known] = max(0, self._there[known] - count)
         return "same"
 
-    def _plan_copy_state_change(self, line: NewCopy, row: Row) -> str:
+    def _plan_copy_state_change(self, line: NewCopy, row: ImportRow) -> str:
         """Plan the change of an existing copy to lost, withdrawn or broken."""
         copy = Copy.objects.filter(home=line.station, barcode=line.barcode).select_related("home").earliest("pk")
         if copy.state == line.state:
@@ -145,7 +145,7 @@ class BooksImport:
         self._changing.append((copy, line.state))
         return "changed"
 
-    def _plan_barcoded_copy(self, line: NewCopy, row: Row) -> str:
+    def _plan_barcoded_copy(self, line: NewCopy, row: ImportRow) -> str:
         known = (line.station.pk, line.barcode)
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:
@@ -160,7 +160,7 @@ class BooksImport:
         self._lines.append(line)
         return "new"
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated book copies, all or none."""
         journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
         for copy, state in self._changing:
@@ -169,15 +169,15 @@ class BooksImport:
         journal.track_created([*items, *copies])
 
 
-def _short(text: str, most: int) -> str:
+def _clean_limited_text(text: str, most: int) -> str:
     return require_max_length(collapse_whitespace(text), most)
 
 
-def _title(text: str) -> str:
-    return codes.normalize_book_title(_short(text, 200))
+def _parse_book_title(text: str) -> str:
+    return codes.normalize_book_title(_clean_limited_text(text, 200))
 
 
-def _count(text: str) -> int:
+def _parse_copy_count(text: str) -> int:
     count = typed.parse_int(text.removesuffix(".0").rstrip("本册 ")) if text else 1
     if not 1 <= count <= MOST_COPIES:
         raise Wrong("count", _("册数要在 1 到 200 之间。"))

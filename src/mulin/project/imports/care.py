@@ -29,39 +29,39 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import build_name_key
 from mulin.core.records.days import to_local_date
 from mulin.core.typed import convert_chinese_numerals, normalize_input
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
-from mulin.project.imports.residents import Residents
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.project.imports.residents import ResidentIndex
 from mulin.project.imports.states import ENDED
-from mulin.project.imports.who import Reader
+from mulin.project.imports.who import PersonRowParser
 from mulin.project.spreadsheet import Sheet
-from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import HELPERS, HOMES, PEOPLE, Mapped
 
-_APART = re.compile(r"[,，、;；/ ]+")
+_SEPARATORS = re.compile(r"[,，、;；/ ]+")
 _YES = {"是", "是的", "同意", "已签", "已签字", "签了", "yes", "y", "√", "✓"}
 _SEX = {"f": "女", "m": "男"}
-_ROOMS = {1: "1", 2: "2", 3: "3"}
-_ALSO = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
+_CAPACITIES = {1: "1", 2: "2", 3: "3"}
+_SYNONYMS = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
 
 
-def _key(text: str) -> str:
+def _normalize_choice_text(text: str) -> str:
     """Normalise a choice's text for comparison, so that 每周1次 equals 每周一次 and 两户 equals 2."""
     return build_name_key(
-        re.sub(r"(?<=\d)(?:\.0|户)$", "", convert_chinese_numerals(normalize_input(_APART.sub(" ", text))))
+        re.sub(r"(?<=\d)(?:\.0|户)$", "", convert_chinese_numerals(normalize_input(_SEPARATORS.sub(" ", text))))
     )
 
 
-class Words:
+class ChoiceParser:
     """A parser of a field's choices, by their label in Chinese or the current language, or by their code."""
 
     def __init__(self, field: str, codes: Mapping[Any, Any]) -> None:
         self._field, self._names = field, [str(name) for name in codes.values()]
-        self._codes = {_key(str(name)): code for code, name in codes.items()}
+        self._codes = {_normalize_choice_text(str(name)): code for code, name in codes.items()}
         with translation.override("zh-hans"):
-            self._codes |= {_key(str(name)): code for code, name in codes.items()}
-        self._codes |= {_key(str(code)): code for code in codes}
-        self._codes |= {_key(name): code for name, code in _ALSO.items() if code in codes}
+            self._codes |= {_normalize_choice_text(str(name)): code for code, name in codes.items()}
+        self._codes |= {_normalize_choice_text(str(code)): code for code in codes}
+        self._codes |= {_normalize_choice_text(name): code for name, code in _SYNONYMS.items() if code in codes}
 
     def parse_choice(self, text: str) -> Any:
         """Return the code of the choice that a text names.
@@ -71,7 +71,7 @@ class Words:
         Wrong
             There is none of that name.
         """
-        found = self._codes.get(_key(text))
+        found = self._codes.get(_normalize_choice_text(text))
         if found is None:
             said = {"text": text[:40], "names": _("；").join(self._names)}
             raise Wrong(self._field, _("没有“%(text)s”；可以写：%(names)s。") % said)
@@ -80,37 +80,39 @@ class Words:
     def parse_choices(self, text: str) -> list[Any]:
         """Return the codes of all choices in a text, in any order; a label may itself contain a separator."""
         found: list[Any] = []
-        words = _APART.sub(" ", text).split()
+        words = _SEPARATORS.sub(" ", text).split()
         while words:
-            longest = next((n for n in range(len(words), 1, -1) if _key(" ".join(words[:n])) in self._codes), 1)
+            longest = next(
+                (n for n in range(len(words), 1, -1) if _normalize_choice_text(" ".join(words[:n])) in self._codes), 1
+            )
             found.append(self.parse_choice(" ".join(words[:longest])))
             del words[:longest]
         return found
 
 
-class _Listed(ABC):
+class _CareImport(ABC):
     """The base of both care importers, which finds the resident of each row."""
 
-    fields: tuple[Field, ...]
+    fields: tuple[ImportField, ...]
     coded: Mapping[str, Mapping[Any, Any]]
     pair_side: str  # the lookup from a pair to the person of a row
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._today = by, now, to_local_date(now)
-        self._reader = Reader(by=by, now=now, community=community, verb=needing.CARE_PERMISSION)
-        self._words = {name: Words(name, codes) for name, codes in self.coded.items()}
+        self._reader = PersonRowParser(by=by, now=now, community=community, verb=needing.CARE_PERMISSION)
+        self._words = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
         self._rows: list[tuple[Person, Any]] = []
         self._taken: set[int] = set()
         self._ending: list[Person] = []
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._taken, self._ending = [], set(), []
-        self._residents = Residents(self._reader.scan_whole_list(sheet, mapped))
-        return walk(sheet, self.fields, mapped, self._plan_care_row, progress)
+        self._residents = ResidentIndex(self._reader.scan_whole_list(sheet, mapped))
+        return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row, progress)
 
-    def _plan_care_row(self, row: Row) -> str:
+    def _plan_care_row(self, row: ImportRow) -> str:
         if not row.text(ENDED):
             return self._take(row)
         for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only who she is matters now
@@ -128,7 +130,7 @@ class _Listed(ABC):
         self._ending.append(person)
         return "changed"
 
-    def _find_row_resident(self, row: Row) -> Person | None:
+    def _find_row_resident(self, row: ImportRow) -> Person | None:
         someone = self._reader.parse_person(row)
         if someone is None:
             return None
@@ -150,7 +152,7 @@ class _Listed(ABC):
         self._rows.append((person, said))
         self._taken.add(person.pk)
 
-    def _parse_choice_cell(self, row: Row, name: str) -> list[Any]:
+    def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
         return row.parse_field(name, [], self._words[name].parse_choices, row.text(name))
 
     def _list_affected_person_ids(self) -> list[int]:
@@ -161,18 +163,18 @@ class _Listed(ABC):
         """Return whether a person has a current helper record or assessment that could be ended."""
 
     @abstractmethod
-    def _take(self, row: Row) -> str:
+    def _take(self, row: ImportRow) -> str:
         """Validate one row and queue it for writing; return its outcome for the preview."""
 
 
-class HelpersImport(_Listed):
+class HelpersImport(_CareImport):
     """The importer that enrols the members of a volunteer team as helpers."""
 
     fields, pair_side = HELPERS, "helper__person"
     coded = MappingProxyType(
         {
             "kind": dict(Helper.Kind.choices),
-            "capacity": _ROOMS,
+            "capacity": _CAPACITIES,
             "skills": NEEDS,
             "dialects": DIALECTS,
             "slots": SLOTS,
@@ -187,7 +189,7 @@ class HelpersImport(_Listed):
     def _is_current(self, person: Person) -> bool:
         return person.pk in self._helpers
 
-    def _take(self, row: Row) -> str:
+    def _take(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
         kind = row.parse_field("kind", "", self._words["kind"].parse_choice, row.text("kind") or "volunteer")
         capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
@@ -199,12 +201,12 @@ class HelpersImport(_Listed):
         said = HelperOffer(kind, until, capacity, skills, dialects, slots, sex)
         row.parse_field("trained_until", None, needing.validate_helper_offer, person, said, self._today)
         before = self._helpers.get(person.pk)
-        if before and _same(before, said):
+        if before and _is_helper_unchanged(before, said):
             return "same"
         self._queue_row(person, said)
         return "changed" if before else "new"
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Enrol or update the validated helpers, and end those marked as having left."""
         journal.track_changes(
             Helper, Helper.objects.filter(person__in=self._list_affected_person_ids()).values_list("pk", flat=True)
@@ -214,13 +216,13 @@ class HelpersImport(_Listed):
         journal.track_created(needing.enlist_helpers(listed=self._rows, by=self._by, now=self._now))
 
 
-def _same(row: Helper, said: HelperOffer) -> bool:
+def _is_helper_unchanged(row: Helper, said: HelperOffer) -> bool:
     codes = (join_codes(said.skills, NEEDS), join_codes(said.dialects, DIALECTS), join_codes(said.slots, SLOTS))
     now = (row.kind, row.capacity, row.sex, row.trained_until, row.skills, row.dialects, row.slots)
     return now == (said.kind, said.capacity, said.sex, said.trained_until, *codes)
 
 
-class HomesImport(_Listed):
+class CareNeedsImport(_CareImport):
     """The importer that records residents' care needs from forms signed at home."""
 
     fields, pair_side = HOMES, "person"
@@ -235,7 +237,7 @@ class HomesImport(_Listed):
     def _is_current(self, person: Person) -> bool:
         return person.pk in self._standing
 
-    def _take(self, row: Row) -> str:
+    def _take(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
         risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
         every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))
@@ -243,7 +245,7 @@ class HomesImport(_Listed):
         until = self._today + HALF_YEAR
         if row.text("expires_on"):
             until = row.parse_field("expires_on", until, typed.parse_typed_date, row.text("expires_on"))
-        row.parse_field("agreed", None, _signed, row.text("agreed"))
+        row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
         if row.faults or person is None:
             return ""
         said = AssessmentInput(needs, risk, every, until, tips, slots)
@@ -255,7 +257,7 @@ class HomesImport(_Listed):
         self._queue_row(person, said)
         return "changed" if before else "new"
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated needs assessments, and end those marked as ended."""
         standing = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
         journal.track_changes(Assessment, standing.values_list("pk", flat=True))
@@ -266,6 +268,6 @@ class HomesImport(_Listed):
         )
 
 
-def _signed(text: str) -> None:
-    if _key(text) not in _YES:
+def _require_signed_consent(text: str) -> None:
+    if _normalize_choice_text(text) not in _YES:
         raise Wrong("agreed", _("本人在表上签了字，才能登记。签了请写“是”。"))

@@ -17,13 +17,13 @@ from mulin.core import typed
 from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.refusals import Refusal, require
 from mulin.project.imports import collective_words as words
-from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row
-from mulin.project.imports.quantities import unit_code
-from mulin.project.imports.questions import Draft
+from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback
+from mulin.project.imports.quantities import format_unit_key
+from mulin.project.imports.questions import ImportDraft
 from mulin.project.spreadsheet import Sheet
-from mulin.project.spreadsheet.field import head_key
+from mulin.project.spreadsheet.field import normalize_heading
 from mulin.project.spreadsheet.fields import CONTRACTS, Mapped
 
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
@@ -32,21 +32,21 @@ _YEARS = re.compile(rf"({_COUNT})\s?年")
 _YEARS_BESIDE = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
 
 
-def read_asset_names(draft: Draft) -> None:
+def read_asset_names(draft: ImportDraft) -> None:
     """Attach the asset-name column to each contract row, since asset numbers repeat across inventory forms."""
-    columns = [at for at, head in enumerate(draft.sheet.head) if head_key(head) == "资产名称"]
+    columns = [at for at, head in enumerate(draft.sheet.head) if normalize_heading(head) == "资产名称"]
     if columns and columns[0] not in draft.mapped.values():
         for line in draft.sheet.lines:
             draft.set_text(line.number, "asset_names", line.cells[columns[0]].text)
 
 
-class ContractsImport(BooksListImport):
+class ContractsImport(CollectiveImport):
     """The importer of pre-existing contracts, which recognises a stored one by assets, tenant and start date."""
 
     fields = CONTRACTS
     TERMS = ("ends_on", "yearly", "months", "rise", "rise_years", "rise_fen")
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self.lists: dict[Books, tuple[assets.AssetIndex, contracts.ContractValidator]] = {}
         self.rows: dict[Books, list[contracts.ContractWithAssets]] = defaultdict(list)
@@ -55,24 +55,26 @@ class ContractsImport(BooksListImport):
         self.ended = set(ended.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
         return super().check(sheet, mapped, progress)
 
-    def _read_contract_dates(self, row: Row) -> tuple[date, date]:
+    def _read_contract_dates(self, row: ImportRow) -> tuple[date, date]:
         """Read a contract's first and last day, from separate columns or from one cell that holds both."""
         if row.text("term") and not (row.text("starts_on") and row.text("ends_on")):
             first, last = row.parse_field(
-                "term", (date.min, date.min), _read_term, row.text("term"), row.text("starts_on")
+                "term", (date.min, date.min), _parse_lease_term, row.text("term"), row.text("starts_on")
             )
             if "term" not in row.faults:
                 row.values["term"] = wording.format_date_range(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
-                    if read_if_filled(row, code, day, self.day) != day:
+                    if parse_optional_cell(row, code, day, self.day) != day:
                         row.faults[code] = _("和“租期”里写的不是同一天。")
             return first, last
         for code in ("starts_on", "ends_on"):
             if not row.text(code):
                 row.faults.setdefault(code if code in self.heads else "term", _("不能空着。"))
-        return read_if_filled(row, "starts_on", date.min, self.day), read_if_filled(row, "ends_on", date.min, self.day)
+        return parse_optional_cell(row, "starts_on", date.min, self.day), parse_optional_cell(
+            row, "ends_on", date.min, self.day
+        )
 
-    def _mark_contract_ended(self, row: Row, one: Contract) -> None:
+    def _mark_contract_ended(self, row: ImportRow, one: Contract) -> None:
         """Mark a contract as ended; without an end date, one whose term still runs is recorded as dropped."""
         one.why = ENDED
         if row.text("ended_on"):
@@ -81,47 +83,51 @@ class ContractsImport(BooksListImport):
         elif one.ends_on > self.today:
             one.state, row.values["ends_on"] = Contract.State.DROPPED, _("已经结束，不收租金")
 
-    def _build_contract(self, row: Row) -> Contract:
-        households = read_if_filled(row, "ground", False, words.households)
+    def _build_contract(self, row: ImportRow) -> Contract:
+        households = parse_optional_cell(row, "ground", False, words.is_household_contract)
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if households else _("租赁")
-        rise, years, rise_fen = read_if_filled(row, "rise", (0, 1, 0), _read_rise, self.heads.get("rise", ""))
+        rise, years, rise_fen = parse_optional_cell(
+            row, "rise", (0, 1, 0), _parse_rent_increase, self.heads.get("rise", "")
+        )
         starts_on, ends_on = self._read_contract_dates(row)
         if not (households or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能空着。"))
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if households else Contract.Ground.BEFORE,
-            code=row.parse_field("code", "", clean_text, row.text("code"), 40),
-            tenant=row.parse_field("tenant", "", clean_text, row.text("tenant"), 80),
+            code=row.parse_field("code", "", clean_cell_text, row.text("code"), 40),
+            tenant=row.parse_field("tenant", "", clean_cell_text, row.text("tenant"), 80),
             starts_on=starts_on,
             ends_on=ends_on,
-            signed_on=read_if_filled(row, "signed_on", None, self.day),
-            yearly=read_if_filled(
+            signed_on=parse_optional_cell(row, "signed_on", None, self.day),
+            yearly=parse_optional_cell(
                 row,
                 "yearly",
                 0,
                 measures.parse_yearly_rent,
                 self.heads.get("yearly", ""),
-                row.text(unit_code("yearly")),
+                row.text(format_unit_key("yearly")),
             ),
-            months=read_if_filled(row, "months", 12, words.months),
-            found=read_if_filled(row, "found", "", words.found),
+            months=parse_optional_cell(row, "months", 12, words.parse_payment_interval),
+            found=parse_optional_cell(row, "found", "", words.parse_tenant_selection),
             rise=rise,
             rise_years=years,
             rise_fen=rise_fen,
         )
 
-    def take(self, row: Row, books: Books) -> str:
+    def take(self, row: ImportRow, books: Books) -> str:
         """Validate one contract row and queue it for writing; return its outcome."""
         if books not in self.lists:
             self.lists[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
         inventory, lettings = self.lists[books]
         let: list[Asset] = row.parse_field(
-            "assets", [], _find_assets, row.text("assets"), row.text("asset_names"), inventory
+            "assets", [], _find_contract_assets, row.text("assets"), row.text("asset_names"), inventory
         )
         one = self._build_contract(row)
-        through = read_if_filled(row, "paid_through", None, self.day)
-        arrears = read_if_filled(row, "arrears", 0, measures.parse_amount_in_fen, row.text(unit_code("arrears")))
+        through = parse_optional_cell(row, "paid_through", None, self.day)
+        arrears = parse_optional_cell(
+            row, "arrears", 0, measures.parse_amount_in_fen, row.text(format_unit_key("arrears"))
+        )
         if row.text("ended") and not row.faults:
             self._mark_contract_ended(row, one)
         if row.faults:
@@ -158,13 +164,13 @@ class ContractsImport(BooksListImport):
             self.ended |= {key} if one.state == Contract.State.DROPPED else set()
         return "new"
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated contracts."""
         for books, rows in self.rows.items():
             journal.track_created(contracts.create_contracts(books=books, contracts=rows, by=self.by, now=self.now))
 
 
-def _read_term(text: str, starts_on: str) -> tuple[date, date]:
+def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     """Parse a lease's first and last day from a date range, or from a number of years and a start date."""
     written = typed.normalize_for_parsing(text)
     if starts_on and (found := _YEARS.fullmatch(written)):
@@ -175,7 +181,7 @@ def _read_term(text: str, starts_on: str) -> tuple[date, date]:
     return typed.parse_date_range((beside["before"] or beside["behind"]) if beside else text)
 
 
-def _read_rise(text: str, head: str) -> tuple[int, int, int]:
+def _parse_rent_increase(text: str, head: str) -> tuple[int, int, int]:
     """Parse a rent increase; under a heading with a percent sign a bare 5 means 5%, but 0.05 stays ambiguous."""
     bare = re.search("[%％]", head) and re.fullmatch(r"[1-9]\d?(\.\d+)?", text)
     if "元" in head and "万" not in head and text.isdecimal():
@@ -183,7 +189,7 @@ def _read_rise(text: str, head: str) -> tuple[int, int, int]:
     return measures.parse_rent_increase(f"{text}%" if bare else text)
 
 
-def _find_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[Asset]:
+def _find_contract_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[Asset]:
     """Find a contract's assets; a name outweighs a row number, which may come from another inventory form."""
     pairs = (
         zip(text.split("\n"), names.split("\n"), strict=True) if text.count("\n") == names.count("\n") else [(text, "")]
@@ -192,11 +198,11 @@ def _find_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[As
     for code, name in pairs:
         called = inventory.list_by_name(name) if code.isdecimal() or inventory.list_by_code(code)[1:] else []
         called = [asset for asset in called if build_name_key(asset.code) == build_name_key(code)] or called
-        found += called if len(called) == 1 else _let(code, inventory) if code.strip() else []
+        found += called if len(called) == 1 else _parse_asset_list(code, inventory) if code.strip() else []
     return list(dict.fromkeys(found))
 
 
-def _let(text: str, inventory: assets.AssetIndex) -> list[Asset]:
+def _parse_asset_list(text: str, inventory: assets.AssetIndex) -> list[Asset]:
     try:
         return [inventory.get_by_code_or_name(collapse_whitespace(text))]  # a name may have a comma in it
     except Refusal:

@@ -17,27 +17,27 @@ from mulin.core.places.models import Place
 from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require_max_length
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.project.spreadsheet import Sheet
-from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import STAKES, Mapped
 
 
-def clean_text(text: str, most: int) -> str:
+def clean_cell_text(text: str, most: int) -> str:
     """Collapse a text's whitespace and require it to be at most `most` characters long."""
     return require_max_length(collapse_whitespace(text), most)
 
 
-def read_if_filled(row: Row, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
+def parse_optional_cell(row: ImportRow, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
     """Parse a cell with `read`; return `otherwise` if the cell is empty or invalid."""
     return row.parse_field(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
 
 
-class Owners:
+class OwnerResolver:
     """A lookup of the collective's accounts that a row belongs to: by name, or the only ones in its village."""
 
-    def __init__(self, by: Viewer, community: Place | None, atlas: Atlas) -> None:
+    def __init__(self, by: Viewer, community: Place | None, atlas: PlaceIndex) -> None:
         self._by, self._community, self._atlas = by, community, atlas
         self._all = list(Books.objects.select_related("group", "thread").order_by("pk"))
         self._found: dict[str, Books] = {}
@@ -70,26 +70,26 @@ class Owners:
         return found[0]
 
 
-class BooksListImport:
+class CollectiveImport:
     """The base importer for lists whose rows each belong to one collective's accounts."""
 
-    fields: tuple[Field, ...]
+    fields: tuple[ImportField, ...]
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self.by, self.now, self.today = by, now, to_local_date(now)
-        self.atlas = Atlas(doors=self.fields is STAKES)
-        self.owners = Owners(by, community, self.atlas)
+        self.atlas = PlaceIndex(doors=self.fields is STAKES)
+        self.owners = OwnerResolver(by, community, self.atlas)
         self.day = cache(typed.parse_typed_date)  # many contracts begin and end on the same days
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        return walk(sheet, self.fields, mapped, self._plan_row_with_owner, progress)
+        return validate_import_rows(sheet, self.fields, mapped, self._plan_row_with_owner, progress)
 
-    def _plan_row_with_owner(self, row: Row) -> str:
+    def _plan_row_with_owner(self, row: ImportRow) -> str:
         books = self.owners.get_owner_books(row.text("owner"))
         row.values["owner"] = books.group.title
         return self.take(row, books)
 
-    def take(self, row: Row, books: Books) -> str:
+    def take(self, row: ImportRow, books: Books) -> str:
         """Validate one row against a collective's accounts; return its outcome."""
         raise NotImplementedError

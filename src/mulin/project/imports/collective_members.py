@@ -20,26 +20,26 @@ from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
-from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong
-from mulin.project.imports.quantities import in_unit, unit_code
-from mulin.project.imports.questions import Draft, Question
+from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
+from mulin.project.imports.quantities import append_column_unit, format_unit_key
+from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.imports.states import ENDED
-from mulin.project.spreadsheet import Line, Sheet
+from mulin.project.spreadsheet import Sheet, SheetRow
 from mulin.project.spreadsheet.fields import STAKES, Mapped
 
-KEPT_DIGITS = 15  # of a number in a spreadsheet
+SPREADSHEET_PRECISION = 15  # of a number in a spreadsheet
 PAID = "paid"  # under which a row says that it is its household's payee
 _COLLECTIVE = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
 
 
-def read_unit_of_shares(draft: Draft) -> None:
+def apply_share_unit(draft: ImportDraft) -> None:
     """Treat share figures as units of 10,000 (万股) where the column heading or the sheet's title says so."""
     head = draft.sheet.head[draft.mapped["shares"]]
     if "万股" in head or re.search(r"单位[:：]\s*万股", draft.sheet.title):
         for line in (*draft.sheet.lines, *draft.sheet.totals):
-            draft.set_text(line.number, unit_code("shares"), "万")
+            draft.set_text(line.number, format_unit_key("shares"), "万")
 
 
 def _passes_luhn(digits: str) -> bool:
@@ -47,23 +47,23 @@ def _passes_luhn(digits: str) -> bool:
     return sum(sum(divmod(int(digit) * (1 + at % 2), 10)) for at, digit in enumerate(reversed(digits))) % 10 == 0
 
 
-def ask_about_rounded_accounts(draft: Draft) -> None:
+def ask_about_rounded_accounts(draft: ImportDraft) -> None:
     """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
     written = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
-    long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > KEPT_DIGITS}
-    noughts = {line: text for line, text in long.items() if not text[KEPT_DIGITS:].strip("0")}
+    long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > SPREADSHEET_PRECISION}
+    noughts = {line: text for line, text in long.items() if not text[SPREADSHEET_PRECISION:].strip("0")}
     # One card in ten ends in one nought of its own.
     lines = [
         line
         for line, text in noughts.items()
-        if text[KEPT_DIGITS + 2 :] or (len(noughts) == len(long) and not _passes_luhn(text))
+        if text[SPREADSHEET_PRECISION + 2 :] or (len(noughts) == len(long) and not _passes_luhn(text))
     ]
     if not lines:
         return
     why = _("表格软件只留 15 位数字，后面的会变成 0。请对着存折或银行卡核对。")
     text = _("有 %(n)s 行的银行账号最后几位都是 0（第一处在第 %(line)s 行），可能不对。这些行怎么办？")
     choices = (("back", _("退回来核对")), ("keep", _("核对过了，账号就是这样")))
-    question = Question(
+    question = ImportQuestion(
         "rounded:account", text % {"n": len(lines), "line": lines[0]}, choices, "back", why, remember=False
     )
     if draft.ask_question(question) == "back":
@@ -71,30 +71,30 @@ def ask_about_rounded_accounts(draft: Draft) -> None:
             draft.reject_row(line, "account", why)
 
 
-def _is_head(draft: Draft, line: Line) -> bool:
+def _is_household_head(draft: ImportDraft, line: SheetRow) -> bool:
     named = build_name_key(draft.get_row_text(line, "head")) == build_name_key(draft.get_row_text(line, "name"))
     return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or named
 
 
-def _ask_about_blanks(draft: Draft, code: str, lines: Sequence[Line]) -> bool:
+def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[SheetRow]) -> bool:
     """Ask whether rows without a household belong to the one above, if no relation column settles it."""
     filled = [bool(draft.get_row_text(line, code)) for line in lines]
     if "relation" in draft.mapped or True not in filled or all(filled[filled.index(True) :]):
         return False
     text = _("有些行的“%(column)s”空着。这些人算哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
     choices = (("above", _("和上一行是一户")), ("alone", _("各自领自己的")))
-    return draft.ask_question(Question("blank:household", text, choices, remember=False)) == "above"
+    return draft.ask_question(ImportQuestion("blank:household", text, choices, remember=False)) == "above"
 
 
-def read_households(draft: Draft) -> None:
+def assign_row_households(draft: ImportDraft) -> None:
     """Assign each row a household: by number, by the head's name, or from one head (户主) down to the next."""
     code = next((code for code in ("household", "head", "relation") if code in draft.mapped), None)
     if code is None:
         return
     lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.get_row_text(line, "name"))]
-    above, heads, current, before, team = _ask_about_blanks(draft, code, lines), Counter[str](), "", "", ""
+    above, heads, current, before, team = _ask_about_blank_households(draft, code, lines), Counter[str](), "", "", ""
     for line in lines:
-        head, team = _is_head(draft, line), draft.get_row_text(line, "team") or team
+        head, team = _is_household_head(draft, line), draft.get_row_text(line, "team") or team
         written = draft.get_row_text(line, code) if code != "relation" else ""
         written = written or (draft.get_row_text(line, "name") if head else "")
         if not written:
@@ -108,7 +108,7 @@ def read_households(draft: Draft) -> None:
         draft.set_text(line.number, "household", current)
 
 
-def _choose_payee(draft: Draft, lines: Sequence[Line]) -> None:
+def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
     living = [line for line in lines if not draft.get_row_text(line, ENDED)]
     holders = [line for line in living if draft.get_row_text(line, "account")]
     accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in holders}
@@ -116,19 +116,22 @@ def _choose_payee(draft: Draft, lines: Sequence[Line]) -> None:
     candidates = (
         [line for line in living if build_name_key(draft.get_row_text(line, "name")) in named] if named else holders
     )
-    require(sum(_is_head(draft, line) for line in lines) < 2, _("这个户号下有两位户主。是两户的，请写不同的户号。"))
+    require(
+        sum(_is_household_head(draft, line) for line in lines) < 2,
+        _("这个户号下有两位户主。是两户的，请写不同的户号。"),
+    )
     said = _("这一户写了几个账号或领款人。一户只留一个；各领各的，请不要对应户号、户主和关系这几列。")
     require(len(accounts) < 2 and len(named) < 2, said)
     require(candidates or not named, _("领款人不是这一户在世的成员。"))
-    payee = min(candidates or living, key=lambda line: not _is_head(draft, line), default=None)
+    payee = min(candidates or living, key=lambda line: not _is_household_head(draft, line), default=None)
     for line in lines:
         draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
         draft.set_text(line.number, PAID, "1" if line is payee else "")
 
 
-def choose_payees(draft: Draft) -> None:
+def choose_household_payees(draft: ImportDraft) -> None:
     """Give each household one payee and account: the person named, else the account holder, else the head."""
-    groups: dict[tuple[str, str], list[Line]] = defaultdict(list)
+    groups: dict[tuple[str, str], list[SheetRow]] = defaultdict(list)
     for line in draft.sheet.lines:
         if household := draft.get_row_text(line, "household"):
             groups[draft.get_row_text(line, "owner"), household].append(line)
@@ -140,17 +143,17 @@ def choose_payees(draft: Draft) -> None:
                 draft.reject_row(line.number, "name", str(refusal))
 
 
-def _read_year(text: str) -> int:
+def _parse_birth_year(text: str) -> int:
     found = re.match(r"(?:19|20)\d\d", typed.normalize_input(text))
     return int(found[0]) if found else typed.parse_birth_year(text)
 
 
-class StakesImport(BooksListImport):
+class StakesImport(CollectiveImport):
     """The importer of a collective's members, resident or not; an import never changes an existing stake."""
 
     fields = STAKES
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self.rolls = members.StakeValidator()
         self.rows: dict[Books, list[Stake]] = defaultdict(list)
@@ -161,7 +164,7 @@ class StakesImport(BooksListImport):
             self.people[person.name_key].append(person)
         return super().check(sheet, mapped, progress)
 
-    def _find_resident(self, row: Row, books: Books) -> Person | None:
+    def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
         """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
         if members.OUTSIDE.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
             return None
@@ -184,7 +187,7 @@ class StakesImport(BooksListImport):
         require(len(found) < 2, _("同名的不止一位，请写门牌。"))
         return found[0] if found else None
 
-    def _build_stake(self, row: Row, books: Books) -> Stake:
+    def _build_stake(self, row: ImportRow, books: Books) -> Stake:
         person = row.parse_field("name", None, self._find_resident, row, books)
         name = (
             person.name
@@ -198,18 +201,21 @@ class StakesImport(BooksListImport):
             person=person,
             name=name,
             kind=kind,
-            household=read_if_filled(row, "household", "", clean_text, 40),
+            household=parse_optional_cell(row, "household", "", clean_cell_text, 40),
             payee=bool(row.text(PAID)),
-            birth_year=None if person else read_if_filled(row, "birth_year", None, _read_year),
+            birth_year=None if person else parse_optional_cell(row, "birth_year", None, _parse_birth_year),
             shares=row.parse_field(
-                "shares", 0, measures.parse_shares, in_unit(row.text("shares"), row.text(unit_code("shares")))
+                "shares",
+                0,
+                measures.parse_shares,
+                append_column_unit(row.text("shares"), row.text(format_unit_key("shares"))),
             ),
-            starts_on=read_if_filled(row, "starts_on", books.opened_on, self.day),
-            why=row.parse_field("why", "", clean_text, row.text("why"), 120) or "成员名册",
+            starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
+            why=row.parse_field("why", "", clean_cell_text, row.text("why"), 120) or "成员名册",
             account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
         )
 
-    def take(self, row: Row, books: Books) -> str:
+    def take(self, row: ImportRow, books: Books) -> str:
         """Validate one member row and queue it for writing; return its outcome."""
         stake = self._build_stake(row, books)
         if row.faults:
@@ -238,7 +244,7 @@ class StakesImport(BooksListImport):
         self.rows[books].append(stake)
         return "new"
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated members and their stakes."""
         for books, rows in self.rows.items():
             members.admit_members(books=books, rows=rows, by=self.by, now=self.now)

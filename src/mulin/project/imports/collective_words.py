@@ -59,7 +59,7 @@ _FOUND = {
 }
 
 
-def _one_of(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
+def _match_choice(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
     key, named = build_name_key(text), list(choices)
     for code, label in named:
         if key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], key):
@@ -68,36 +68,36 @@ def _one_of(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Cod
     raise Refusal(_("看不懂“%(text)s”。请写其中一样：%(words)s") % {"text": text[:40], "words": offered})
 
 
-def kind(text: str, name: str) -> str:
+def parse_asset_kind(text: str, name: str) -> str:
     """Parse an asset's kind; if the sheet gives only an accounting class, infer it from the asset's name."""
     said = build_name_key(name)[-3:] if re.fullmatch(_BROAD, build_name_key(text)) else build_name_key(text)
     last = _CLASS_ENDING.sub("", said[:40])
     endings = (code for code, pattern in _ENDINGS.items() if re.search(f"(?:{pattern})$", last))
     anywhere = (code for code, pattern in _KINDS.items() if re.search(pattern, said))
     found = next((code.value for code in chain(endings, anywhere)), "")
-    return found or _one_of(text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices)
+    return found or _match_choice(text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices)
 
 
 @lru_cache(maxsize=64)
-def state(text: str) -> str:
+def parse_asset_state(text: str) -> str:
     """Parse an asset's state of use: idle, let or self-used."""
-    return _one_of(
+    return _match_choice(
         text, {State.GONE.value: "(?!)", **{code.value: words for code, words in USES.items()}}, State.choices
     )
 
 
 @lru_cache(maxsize=64)  # a column repeats a few words
-def months(text: str) -> int:
+def parse_payment_interval(text: str) -> int:
     """Parse how often rent is paid, as a number of months; 0 means a single payment."""
-    return _one_of(text, _MONTHS, Contract.MONTHS)
+    return _match_choice(text, _MONTHS, Contract.MONTHS)
 
 
 @lru_cache(maxsize=64)
-def found(text: str) -> str:
+def parse_tenant_selection(text: str) -> str:
     """Parse how the tenant was selected: trading platform, tender, renewal or negotiation."""
-    return _one_of(text, {code.value: pattern for code, pattern in _FOUND.items()}, Found.choices)
+    return _match_choice(text, {code.value: pattern for code, pattern in _FOUND.items()}, Found.choices)
 
 
-def households(text: str) -> bool:
+def is_household_contract(text: str) -> bool:
     """Return whether a contract type means land contracted to households rather than a lease."""
     return re.search("(?<!非)家庭(?!农场)|(?<!non-)household", text.lower()) is not None

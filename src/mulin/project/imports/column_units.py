@@ -14,16 +14,16 @@ from functools import lru_cache
 from django.utils.translation import gettext as _
 
 from mulin.core import typed
-from mulin.project.imports.quantities import AREA, MONEY, Measure, quantity_columns, unit_code
-from mulin.project.imports.questions import Draft, Question
-from mulin.project.spreadsheet import Line
-from mulin.project.spreadsheet.field import head_key
+from mulin.project.imports.quantities import AREA, MONEY, Measure, format_unit_key, list_quantity_columns
+from mulin.project.imports.questions import ImportDraft, ImportQuestion
+from mulin.project.spreadsheet import SheetRow
+from mulin.project.spreadsheet.field import normalize_heading
 
 YUAN = "元"
 BY_ROW, SEND_BACK = "rows", "none"
-USUAL = {MONEY.name: ("元", "万元"), AREA.name: ("平方米", "亩")}
+COMMON_UNITS = {MONEY.name: ("元", "万元"), AREA.name: ("平方米", "亩")}
 SMALL = 100  # a bare figure below this, among sums in 万, is hardly yuan
-LONGEST_TEXT, QUOTED, MOST_QUOTES = 5000, 16, 4
+LONGEST_TEXT, QUOTE_CONTEXT_LENGTH, MOST_QUOTES = 5000, 16, 4
 _UNIT_HEADS = {"单位", "计量单位", "金额单位", "货币单位", "价值单位", "租金单位", "原值单位", "面积单位", "unit"}
 _MENTION = {
     MONEY.name: re.compile(r"(?:[百十]?万|[百千亿美港]|)[元圆]|[万千亿](?![\u4e00-\u9fff㎡m])"),
@@ -43,7 +43,7 @@ _OWN_UNIT = {
 
 
 @dataclass
-class Evidence:
+class UnitEvidence:
     """The evidence in a sheet about the unit of one column.
 
     `clear` has a sentence for each unit that is stated for the whole column, `by_row` the units stated for single rows
@@ -58,18 +58,20 @@ class Evidence:
     contradicted: bool = False
 
 
-def _normal(word: str, measure: Measure) -> str:
+def _normalize_unit_name(word: str, measure: Measure) -> str:
     """Return the standard name of the unit that a word means, or "" for an unsupported unit."""
     unit = typed.find_area_unit(word) if measure is AREA else word.rstrip("元圆") + YUAN
     return unit if unit in measure.units else ""
 
 
-def _quote(text: str, found: re.Match[str]) -> str:
-    before = text[max(found.start() - QUOTED, 0) : found.start()]
-    return before.rstrip().rpartition(" ")[2] + text[found.start() : found.end() + QUOTED].partition(" ")[0]
+def _quote_match_in_context(text: str, found: re.Match[str]) -> str:
+    before = text[max(found.start() - QUOTE_CONTEXT_LENGTH, 0) : found.start()]
+    return (
+        before.rstrip().rpartition(" ")[2] + text[found.start() : found.end() + QUOTE_CONTEXT_LENGTH].partition(" ")[0]
+    )
 
 
-def _read_text(text: str, code: str, measure: Measure, where: str, evidence: Evidence) -> None:
+def _collect_units_from_text(text: str, code: str, measure: Measure, where: str, evidence: UnitEvidence) -> None:
     """Record the units named in a heading, title, sheet name or note; `where` says which of these it is."""
     said = {
         "head": _("列名写着“%(text)s”。"),
@@ -79,8 +81,8 @@ def _read_text(text: str, code: str, measure: Measure, where: str, evidence: Evi
     }
     text, stated = text[:LONGEST_TEXT], dict[str, str]()
     for found in _MENTION[measure.name].finditer(text):
-        before, unit = text[max(found.start() - 3, 0) : found.start()], _normal(found[0], measure)
-        sentence = said[where] % {"text": _quote(text, found)}
+        before, unit = text[max(found.start() - 3, 0) : found.start()], _normalize_unit_name(found[0], measure)
+        sentence = said[where] % {"text": _quote_match_in_context(text, found)}
         counted = _FIGURE_BEFORE.search(before) is not None
         alone = (where == "head" or _BEFORE.search(before)) and _BEHIND.match(text, found.end()) and not counted
         rate = code == "yearly" and where != "head" and _RATE.match(text, found.end())
@@ -96,10 +98,10 @@ def _read_text(text: str, code: str, measure: Measure, where: str, evidence: Evi
 
 
 @lru_cache(maxsize=256)
-def _unit_of_format(form: str, measure_name: str) -> str:
+def _infer_unit_from_format(form: str, measure_name: str) -> str:
     r"""Infer the stored number's unit from a cell's number format, which may display it scaled down.
 
-    >>> [_unit_of_format(form, "money") for form in ('0.00"万元"', '0!.0,"万"', '0\\.0000"万元"', '#,##0"元"', "0!.0,")]
+    >>> [_infer_unit_from_format(form, "money") for form in ('0.00"万元"', '0!.0,"万"', '0\\.0000"万元"', '#,##0"元"', "0!.0,")]
     ['万元', '元', '元', '元', '元']
     """
     form = form.partition(";")[0]
@@ -109,21 +111,25 @@ def _unit_of_format(form: str, measure_name: str) -> str:
     commas = re.search(r"0(,+)(?![#0,])", form)
     divisor = 10 ** ((len(point[1]) if point else 0) + 3 * (len(commas[1]) if commas else 0))
     shown = re.search("[万千亿]|元", form)
-    size = typed.MONEY_UNITS[_normal(shown[0], MONEY)] if shown else divisor if divisor > 1 else 0
+    size = typed.MONEY_UNITS[_normalize_unit_name(shown[0], MONEY)] if shown else divisor if divisor > 1 else 0
     return next((unit for unit, yuan in typed.MONEY_UNITS.items() if yuan * divisor == size), "")
 
 
-def _read_rows(draft: Draft, column: int, measure: Measure, bare: Sequence[Line], evidence: Evidence) -> None:
+def _collect_row_units(
+    draft: ImportDraft, column: int, measure: Measure, bare: Sequence[SheetRow], evidence: UnitEvidence
+) -> None:
     """Record the units of individual rows, from their number format or from a unit column."""
     heads = draft.sheet.head
-    beside = [at for at, name in enumerate(heads) if head_key(name) in _UNIT_HEADS or at == draft.mapped.get("unit")]
+    beside = [
+        at for at, name in enumerate(heads) if normalize_heading(name) in _UNIT_HEADS or at == draft.mapped.get("unit")
+    ]
     for line in bare:
         found: dict[str, int | None] = {}
         if form := line.cells[column].format:
-            found[_unit_of_format(form, measure.name)] = None
+            found[_infer_unit_from_format(form, measure.name)] = None
         for at in beside:
             text = line.cells[at].text.removeprefix("人民币").removesuffix("/年")
-            if _MENTION[measure.name].fullmatch(text) and (unit := _normal(text, measure)):
+            if _MENTION[measure.name].fullmatch(text) and (unit := _normalize_unit_name(text, measure)):
                 found[unit] = at
             elif measure is MONEY and not evidence.hints and _MENTION[measure.name].match(text):
                 evidence.hints.append(
@@ -144,7 +150,7 @@ def _read_rows(draft: Draft, column: int, measure: Measure, bare: Sequence[Line]
                 }
 
 
-def _read_other_columns(draft: Draft, bare: Sequence[Line], evidence: Evidence) -> None:
+def _collect_stray_unit_hints(draft: ImportDraft, bare: Sequence[SheetRow], evidence: UnitEvidence) -> None:
     """Record a remark such as 单位：万元 in an unmapped column, since it may apply to any figure of its row."""
     unread = set(draft.unread_columns)
     for at, head in enumerate(draft.sheet.head):
@@ -153,7 +159,9 @@ def _read_other_columns(draft: Draft, bare: Sequence[Line], evidence: Evidence) 
             evidence.hints.append(_("“%(column)s”这一列写着“%(text)s”。") % {"column": head, "text": found})
 
 
-def _read_neighbours(texts: Sequence[str], bare: Sequence[str], measure: Measure, evidence: Evidence) -> None:
+def _collect_conflicting_units(
+    texts: Sequence[str], bare: Sequence[str], measure: Measure, evidence: UnitEvidence
+) -> None:
     """Record cells with an explicit unit that casts doubt on the column's bare figures."""
     if measure is AREA:
         units = {typed.find_area_unit(text) for text in texts} - {""}
@@ -166,26 +174,26 @@ def _read_neighbours(texts: Sequence[str], bare: Sequence[str], measure: Measure
             evidence.hints.append(_("别的格子写着%(unit)s。") % {"unit": "万元"})
 
 
-def _gather(draft: Draft, code: str, measure: Measure, bare: Sequence[Line]) -> Evidence:
-    sheet, column, evidence = draft.sheet, draft.mapped[code], Evidence()
+def _gather_unit_evidence(draft: ImportDraft, code: str, measure: Measure, bare: Sequence[SheetRow]) -> UnitEvidence:
+    sheet, column, evidence = draft.sheet, draft.mapped[code], UnitEvidence()
     title = sheet.title
     for head in sheet.head:  # a head that is merged over two rows stands in the title too
         title = title.replace(head, " ") if len(head) > 3 and _MENTION[measure.name].search(head) else title
     beside = [head for head in sheet.head if _UNIT_LINE.match(head)]  # written behind the last head
-    _read_text(sheet.head[column], code, measure, "head", evidence)
-    _read_text(" ".join((title, *beside)), code, measure, "title", evidence)
-    _read_text(sheet.name, code, measure, "name", evidence)
+    _collect_units_from_text(sheet.head[column], code, measure, "head", evidence)
+    _collect_units_from_text(" ".join((title, *beside)), code, measure, "title", evidence)
+    _collect_units_from_text(sheet.name, code, measure, "name", evidence)
     for note in dict.fromkeys(sheet.notes):
-        _read_text(note, code, measure, "note", evidence)
-    _read_rows(draft, column, measure, bare, evidence)
+        _collect_units_from_text(note, code, measure, "note", evidence)
+    _collect_row_units(draft, column, measure, bare, evidence)
     if measure is MONEY:
-        _read_other_columns(draft, bare, evidence)
+        _collect_stray_unit_hints(draft, bare, evidence)
     texts = [line.cells[column].text for line in draft.all_lines]
-    _read_neighbours(texts, [line.cells[column].text for line in bare], measure, evidence)
+    _collect_conflicting_units(texts, [line.cells[column].text for line in bare], measure, evidence)
     return evidence
 
 
-def _preselect(evidence: Evidence, measure: Measure, rows: int) -> str:
+def _preselect_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
     """Return the unit that the evidence establishes beyond doubt, or ""."""
     clear, of_rows = set(evidence.clear), set(evidence.rows_say)
     if evidence.contradicted or len(clear) > 1:
@@ -196,27 +204,36 @@ def _preselect(evidence: Evidence, measure: Measure, rows: int) -> str:
     return BY_ROW if of_rows and (not clear or (measure is AREA and not evidence.in_head)) else ""
 
 
-def _choices(evidence: Evidence, measure: Measure, wanted: Collection[str]) -> Iterator[tuple[str, str]]:
+def _list_unit_choices(evidence: UnitEvidence, measure: Measure, wanted: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield the common units as choices, plus any rare unit that the sheet or an answer names."""
     names = {"元": _("元"), "万元": _("万元"), "平方米": _("平方米"), "亩": _("亩")}
     mentioned = "".join(evidence.hints)
     for unit in measure.units:
-        if unit in {*USUAL[measure.name], *evidence.clear, *evidence.rows_say} or unit in mentioned or unit in wanted:
+        if (
+            unit in {*COMMON_UNITS[measure.name], *evidence.clear, *evidence.rows_say}
+            or unit in mentioned
+            or unit in wanted
+        ):
             yield unit, names.get(unit, unit)
     if evidence.by_row:
         yield BY_ROW, _("各行照自己的单位")
     yield SEND_BACK, _("不一定，没写单位的行退回")
 
 
-def _build_question(draft: Draft, column: int, measure: Measure, bare: Sequence[Line], evidence: Evidence) -> Question:
+def _build_unit_question(
+    draft: ImportDraft, column: int, measure: Measure, bare: Sequence[SheetRow], evidence: UnitEvidence
+) -> ImportQuestion:
     head = draft.sheet.head[column]
     text = _("“%(column)s”这一列的数是什么单位？比如第 %(line)s 行的 %(text)s。")
     text %= {"column": head, "line": bare[0].number, "text": bare[0].cells[column].text[:20]}
-    question = Question(
-        f"unit:{head}", text, tuple(_choices(evidence, measure, draft.known_answers)), alias=f"unit:{measure.name}"
+    question = ImportQuestion(
+        f"unit:{head}",
+        text,
+        tuple(_list_unit_choices(evidence, measure, draft.known_answers)),
+        alias=f"unit:{measure.name}",
     )
     stated = [*evidence.clear.values(), *evidence.rows_say.values()]
-    if preselected := _preselect(evidence, measure, len(bare)):
+    if preselected := _preselect_unit(evidence, measure, len(bare)):
         return replace(question, preselected=preselected, evidence="".join(stated))
     found = "".join(list(dict.fromkeys((*stated, *evidence.hints)))[:MOST_QUOTES])
     if stated:
@@ -227,9 +244,9 @@ def _build_question(draft: Draft, column: int, measure: Measure, bare: Sequence[
     return replace(question, evidence=_("表里没有写单位。"), default=YUAN if measure is MONEY else SEND_BACK)
 
 
-def ask_for_units(draft: Draft) -> None:
+def ask_about_column_units(draft: ImportDraft) -> None:
     """Ask for the unit of the bare figures in each money or area column, and give each row its unit."""
-    for code, column, measure in quantity_columns(draft):
+    for code, column, measure in list_quantity_columns(draft):
         if not measure.units:
             continue
         own, head = _OWN_UNIT[measure.name], draft.sheet.head[column]
@@ -240,11 +257,11 @@ def ask_for_units(draft: Draft) -> None:
             if figures:
                 draft.add_note(_("“%(column)s”这一列每一格都写了单位，照写的读。") % {"column": head})
             continue
-        evidence = _gather(draft, code, measure, bare)
-        answer = draft.ask_question(_build_question(draft, column, measure, bare, evidence))
+        evidence = _gather_unit_evidence(draft, code, measure, bare)
+        answer = draft.ask_question(_build_unit_question(draft, column, measure, bare, evidence))
         unit = answer if answer in measure.units else ""
         if answer == BY_ROW and len(evidence.clear) == 1:
             unit = next(iter(evidence.clear))
         for line in (*bare, *draft.sheet.totals):
             own_unit = evidence.by_row.get(line.number, "") if answer == BY_ROW else ""
-            draft.set_text(line.number, unit_code(code), own_unit or unit)
+            draft.set_text(line.number, format_unit_key(code), own_unit or unit)

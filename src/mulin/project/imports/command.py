@@ -10,24 +10,24 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
-from mulin.project.collecting import seldom_collecting
-from mulin.project.imports.sheet_options import add_sheet_options, explain
+from mulin.project.collecting import reduce_garbage_collection
+from mulin.project.imports.sheet_options import add_sheet_options, explain_unreadable_file
 from mulin.project.ready import prepare
 from mulin.project.spreadsheet import BadTable
 
 if TYPE_CHECKING:
     from mulin.core.places.models import Place
-    from mulin.project.imports.lists import Kind
-    from mulin.project.imports.memory import Memory
+    from mulin.project.imports.lists import ImportType
+    from mulin.project.imports.memory import RememberedChoices
     from mulin.project.imports.models import Import
-    from mulin.project.imports.plan import Plan, Problem
-    from mulin.project.imports.questions import Draft
-    from mulin.project.imports.returned import File
+    from mulin.project.imports.plan import ImportPlan, RowProblem
+    from mulin.project.imports.questions import ImportDraft
+    from mulin.project.imports.returned import RejectedRowsFile
     from mulin.project.spreadsheet import Sheet
 
 
-def add_parser(commands: Any) -> None:
-    """Add a `mulin import` subcommand for each type of list, and `undo`."""
+def add_list_import_parsers(commands: Any) -> None:
+    """Add a `mulin import` subcommand for each type of list, and `run_undo_import_command`."""
     kinds = {"places": "places", "people": "residents", "units": "units, committees, bureaus"}
     kinds["logins"] = "workers and their roles"
     kinds |= {"assets": "collective assets", "contracts": "earlier contracts", "stakes": "members and their stakes"}
@@ -37,7 +37,7 @@ def add_parser(commands: Any) -> None:
         one.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
         one.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
         add_answer_options(one)
-        add_sheet_options(one, run)
+        add_sheet_options(one, run_list_import_command)
         if kind in {"places", "facilities"}:
             names = "wgs84 (GPS, Tianditu, OpenStreetMap), gcj02 (Amap, Tencent) or bd09 (Baidu)"
             one.add_argument(
@@ -56,7 +56,7 @@ def add_parser(commands: Any) -> None:
         one.set_defaults(kind=kind, unit=[])
     back: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
     back.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
-    back.set_defaults(run=undo)
+    back.set_defaults(run=run_undo_import_command)
 
 
 def add_answer_options(parser: argparse.ArgumentParser) -> None:
@@ -69,14 +69,14 @@ def add_answer_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _bar(done: int, of: int) -> None:
+def _print_progress_bar(done: int, of: int) -> None:
     if sys.stderr.isatty() and (done == of or done % 100 == 0):
         filled = 30 * done // max(of, 1)
         sys.stderr.write(f"\r{'█' * filled}{'░' * (30 - filled)} {done}/{of} ")
         sys.stderr.flush()
 
 
-def run(args: argparse.Namespace) -> int:
+def run_list_import_command(args: argparse.Namespace) -> int:
     """Validate a list from a file and import it if nothing is wrong; return the exit status.
 
     The status is 0 when every row is stored now or was already, 1 for mistakes or a list without a row to bring in, and
@@ -85,19 +85,21 @@ def run(args: argparse.Namespace) -> int:
     """
     prepare()
     try:
-        with seldom_collecting():
-            return _run(args)
+        with reduce_garbage_collection():
+            return _import_list_file(args)
     except BadTable as bad:
-        sys.stdout.write(f"{explain(bad)}\n")
+        sys.stdout.write(f"{explain_unreadable_file(bad)}\n")
         return 2
 
 
-def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: Memory) -> dict[str, int]:
-    from mulin.project.imports.console import describe_columns  # noqa: PLC0415
-    from mulin.project.spreadsheet.fields import doubted  # noqa: PLC0415
+def _resolve_column_mapping(
+    args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: RememberedChoices
+) -> dict[str, int]:
+    from mulin.project.imports.console import describe_remembered_columns  # noqa: PLC0415
+    from mulin.project.spreadsheet.fields import find_ambiguous_fields  # noqa: PLC0415
 
     mapped = last.choose_columns(fields, head)
-    _print(describe_columns(last, head))
+    _print_lines(describe_remembered_columns(last, head))
     known = {one.code for one in fields}
     for part in args.map:
         what, equals, column = part.partition("=")
@@ -110,64 +112,73 @@ def _mapped(args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: 
             raise BadTable(f"没有叫“{column}”的列。文件里有：{'、'.join(filter(None, head))}")
         mapped = {code: at for code, at in mapped.items() if head[at] != column or code not in last.columns}
         mapped[what] = head.index(column)
-    for what, columns in doubted(fields, head).items():
+    for what, columns in find_ambiguous_fields(fields, head).items():
         if what not in {*mapped, *last.columns} and f"{what}=" not in args.map:
             raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
     return mapped
 
 
-def _coordinates(args: argparse.Namespace, kind: Kind, draft: Draft) -> str:
+def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
     """Return the coordinate system of a list's points, if an option or the sheet indicates one."""
-    from mulin.project.imports.points import named  # noqa: PLC0415
-    from mulin.project.imports.returned import find_coordinates  # noqa: PLC0415
+    from mulin.project.imports.points import detect_coordinate_system  # noqa: PLC0415
+    from mulin.project.imports.returned import find_embedded_coordinate_system  # noqa: PLC0415
 
     if not kind.points or "lat" not in draft.mapped:
         return ""
-    source = args.coordinates or named(draft.sheet.head) or find_coordinates(draft.sheet)
+    source = (
+        args.coordinates or detect_coordinate_system(draft.sheet.head) or find_embedded_coordinate_system(draft.sheet)
+    )
     if not source:
         sys.stdout.write("经纬度按 GPS 读。从高德、腾讯抄来的请加 --coordinates gcj02，从百度抄来的加 bd09。\n")
     return source
 
 
-def _print(lines: Iterable[str]) -> None:
+def _print_lines(lines: Iterable[str]) -> None:
     sys.stdout.writelines(f"{line}\n" for line in lines)
 
 
-def _settle(args: argparse.Namespace, kind: Kind, sheet: Sheet, community: Place | None) -> tuple[Draft, Memory]:
+def _resolve_columns_and_answers(
+    args: argparse.Namespace, kind: ImportType, sheet: Sheet, community: Place | None
+) -> tuple[ImportDraft, RememberedChoices]:
     """Map the columns and answer the questions from the options; return the draft and the choices to remember."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.project.imports import console, memory  # noqa: PLC0415
-    from mulin.project.imports.lists import ask_questions  # noqa: PLC0415
-    from mulin.project.imports.plan import missing  # noqa: PLC0415
+    from mulin.project.imports.lists import prepare_import_draft  # noqa: PLC0415
+    from mulin.project.imports.plan import list_unmapped_required_fields  # noqa: PLC0415
 
-    last = memory.recall(kind.code, sheet.head, SYSTEM)
-    last = (memory.Memory(last.headings) if args.afresh else last).with_returned_columns(sheet)
-    columns, answers = _mapped(args, kind.fields, sheet.head, last), console.parse_answers(args.answer)
-    if absent := missing(kind.fields, columns):
-        _print(sheet.told)
+    last = memory.load_remembered_choices(kind.code, sheet.head, SYSTEM)
+    last = (memory.RememberedChoices(last.headings) if args.afresh else last).with_returned_columns(sheet)
+    columns, answers = (
+        _resolve_column_mapping(args, kind.fields, sheet.head, last),
+        console.parse_answer_options(args.answer),
+    )
+    if absent := list_unmapped_required_fields(kind.fields, columns):
+        _print_lines(sheet.told)
         raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
-    given = console.parse_units(args.unit) | answers
-    draft = ask_questions(kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers)
-    console.check_answers(draft, answers, other_sheets=args.all_sheets)
-    _print((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
+    given = console.parse_unit_options(args.unit) | answers
+    draft = prepare_import_draft(
+        kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers
+    )
+    console.validate_given_answers(draft, answers, other_sheets=args.all_sheets)
+    _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
     if draft.unread_columns:
-        _print([f"没有读的列：{'、'.join(draft.unread_columns)}"])
-    _print(console.describe_questions(draft))
-    console.require_answers(draft)
+        _print_lines([f"没有读的列：{'、'.join(draft.unread_columns)}"])
+    _print_lines(console.describe_questions(draft))
+    console.require_all_answered(draft)
     return draft, last.with_latest_choices(sheet.head, columns, draft)
 
 
-def _run(args: argparse.Namespace) -> int:
+def _import_list_file(args: argparse.Namespace) -> int:
     from django.db import transaction  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
     from mulin.project.imports import console, history, returned  # noqa: PLC0415
-    from mulin.project.imports.lists import KINDS, bring_in, located  # noqa: PLC0415
-    from mulin.project.imports.quantities import quantity_columns  # noqa: PLC0415
-    from mulin.project.imports.readings import describe_values  # noqa: PLC0415
-    from mulin.project.spreadsheet import ALL_BYTES, ALL_ROWS, read  # noqa: PLC0415
+    from mulin.project.imports.lists import IMPORT_TYPES, import_list, with_coordinate_system  # noqa: PLC0415
+    from mulin.project.imports.quantities import list_quantity_columns  # noqa: PLC0415
+    from mulin.project.imports.readings import build_parsed_preview  # noqa: PLC0415
+    from mulin.project.spreadsheet import ALL_BYTES, ALL_ROWS, read_spreadsheet  # noqa: PLC0415
 
     if not args.file.is_file():
         raise BadTable(f"没有这个文件：{args.file}")
@@ -175,16 +186,21 @@ def _run(args: argparse.Namespace) -> int:
     if args.community and community is None:
         raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
     data = args.file.read_bytes()
-    original = returned.without_reasons(read(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES))
-    kind, now = KINDS[args.kind], timezone.now()
-    draft, chosen = _settle(args, kind, original, community)
-    sheet, mapped, coordinates = draft.sheet, draft.mapped, _coordinates(args, kind, draft)
-    kind = located(kind, coordinates)
+    original = returned.strip_reasons_and_examples(
+        read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
+    )
+    kind, now = IMPORT_TYPES[args.kind], timezone.now()
+    draft, chosen = _resolve_columns_and_answers(args, kind, original, community)
+    sheet, mapped, coordinates = draft.sheet, draft.mapped, _resolve_coordinate_system(args, kind, draft)
+    kind = with_coordinate_system(kind, coordinates)
     if args.dry_run:
-        plan, source = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _bar), None
+        plan, source = (
+            kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _print_progress_bar),
+            None,
+        )
     else:
         with transaction.atomic():
-            source = history.begin(
+            source = history.create_import_record(
                 kind=kind.code,
                 name=args.file.name,
                 data=data,
@@ -193,14 +209,14 @@ def _run(args: argparse.Namespace) -> int:
                 sheet=args.sheet,
                 memory=chosen,
             )
-            plan = bring_in(
+            plan = import_list(
                 kind,
                 sheet,
                 mapped,
                 by=SYSTEM,
                 now=now,
                 community=community,
-                progress=_bar,
+                progress=_print_progress_bar,
                 leave_out=args.good_rows,
                 source=source,
             )
@@ -209,15 +225,17 @@ def _run(args: argparse.Namespace) -> int:
                 transaction.set_rollback(True)
                 source = None
             else:
-                history.finish(source)
-    _print(console.describe_readings(describe_values(kind.code, draft, plan)))
-    choices = returned.collect_choices(original.head, draft, coordinates)
-    quantities = [column for _code, column, _measure in quantity_columns(draft)]
-    build = partial(returned.build, data, original, choices=choices, quantities=quantities)
-    return _say(args, plan, source, partial(_write_errors, args, plan, build))
+                history.mark_import_done(source)
+    _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
+    choices = returned.collect_choices_to_embed(original.head, draft, coordinates)
+    quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
+    build = partial(returned.build_rejected_rows_file, data, original, choices=choices, quantities=quantities)
+    return _print_import_result(args, plan, source, partial(_write_errors_file, args, plan, build))
 
 
-def _say(args: argparse.Namespace, plan: Plan, source: Import | None, write_errors: Callable[[], None]) -> int:
+def _print_import_result(
+    args: argparse.Namespace, plan: ImportPlan, source: Import | None, write_errors: Callable[[], None]
+) -> int:
     """Print the result of an import and return the exit status."""
     sys.stdout.writelines(f"{note}\n" for note in plan.notes)
     for one in plan.problems[:50]:
@@ -241,7 +259,9 @@ def _say(args: argparse.Namespace, plan: Plan, source: Import | None, write_erro
     return 1 if plan.problems else 0
 
 
-def _write_errors(args: argparse.Namespace, plan: Plan, build: Callable[[list[Problem]], File]) -> None:
+def _write_errors_file(
+    args: argparse.Namespace, plan: ImportPlan, build: Callable[[list[RowProblem]], RejectedRowsFile]
+) -> None:
     """Write the rejected rows for correction if `--good-rows` was given; otherwise write every error by line."""
     from mulin.core.csv_export import build_csv  # noqa: PLC0415
 
@@ -252,7 +272,7 @@ def _write_errors(args: argparse.Namespace, plan: Plan, build: Callable[[list[Pr
         args.errors.write_bytes(build_csv(rows))
 
 
-def undo(args: argparse.Namespace) -> int:
+def run_undo_import_command(args: argparse.Namespace) -> int:
     """Undo an import or list recent ones; return 0 if done, 1 if some rows remain, 2 if no such import exists."""
     prepare()
     from django.utils import timezone  # noqa: PLC0415
@@ -273,11 +293,11 @@ def undo(args: argparse.Namespace) -> int:
         sys.stdout.write("没有这次导入。不写编号，就列出最近的二十次。\n")
         return 2
     try:
-        source = undoing.undo(source, by=SYSTEM, now=timezone.now())
+        source = undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
     except Refusal as refusal:
         sys.stdout.write(f"{refusal}\n")
         return 1
-    for stays in undoing.stays(source):
+    for stays in undoing.list_unreverted_rows(source):
         sys.stdout.write(f"留着 {stays.who}：{stays.why}\n")
     sys.stdout.write(f"{source.get_state_display()}\n")
     return 0 if source.state == Import.State.UNDONE else 1

@@ -6,16 +6,16 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.project.imports.questions import Draft, Question
-from mulin.project.imports.states import BACK, describe_lines
-from mulin.project.spreadsheet import Cell, Line, Sheet
+from mulin.project.imports.questions import ImportDraft, ImportQuestion
+from mulin.project.imports.states import BACK, format_line_numbers
+from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow
 
 KEY, JOIN, APART = "commas", "join", "apart"
-SHOWN = 60
+EXAMPLE_LENGTH = 60
 FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, and shift the columns behind them
 
 
-def ask_about_commas(draft: Draft) -> None:
+def ask_about_extra_commas(draft: ImportDraft) -> None:
     """Ask whether a CSV row's surplus cells belong to the last column, into which the reader has joined them."""
     sheet = draft.sheet
     lines = [line for line in sheet.lines if line.number in sheet.overflow]
@@ -24,9 +24,9 @@ def ask_about_commas(draft: Draft) -> None:
     column = sheet.head.index(sheet.overflow_head)
     fields = {index: code for code, index in draft.mapped.items()}
     chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
-    answer = APART if chosen else draft.ask_question(_build_question(draft, lines, column))
+    answer = APART if chosen else draft.ask_question(_build_commas_question(draft, lines, column))
     if answer == APART:
-        draft.sheet = split_overflow(sheet)
+        draft.sheet = split_overflow_cells(sheet)
     else:
         draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
     for line in lines if answer == BACK else ():
@@ -34,24 +34,24 @@ def ask_about_commas(draft: Draft) -> None:
         draft.reject_row(line.number, fields.get(column, ""), said)
 
 
-def split_overflow(sheet: Sheet) -> Sheet:
+def split_overflow_cells(sheet: Sheet) -> Sheet:
     """Return the sheet with its joined surplus cells split at the commas again."""
     column = sheet.head.index(sheet.overflow_head)
     return replace(
-        sheet, lines=tuple(_with_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
+        sheet, lines=tuple(_replace_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
     )
 
 
-def _with_cell(line: Line, column: int, cell: Cell | None) -> Line:
-    return line if cell is None else Line(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
+def _replace_cell(line: SheetRow, column: int, cell: SheetCell | None) -> SheetRow:
+    return line if cell is None else SheetRow(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
 
 
-def _build_question(draft: Draft, lines: list[Line], column: int) -> Question:
+def _build_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:
     facts = {
-        "lines": describe_lines([line.number for line in lines]),
+        "lines": format_line_numbers([line.number for line in lines]),
         "column": draft.sheet.overflow_head,
-        "whole": lines[0].cells[column].text[:SHOWN],
-        "first": draft.sheet.overflow[lines[0].number].text[:SHOWN],
+        "whole": lines[0].cells[column].text[:EXAMPLE_LENGTH],
+        "first": draft.sheet.overflow[lines[0].number].text[:EXAMPLE_LENGTH],
     }
     choices = (
         (JOIN, _("连同逗号都算“%(column)s”：%(whole)s") % facts),
@@ -61,4 +61,4 @@ def _build_question(draft: Draft, lines: list[Line], column: int) -> Question:
     text = _("%(lines)s的格子比列名多，多半是“%(column)s”里有逗号，又没有加引号。多出来的怎么读？") % facts
     harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
     # Not remembered: in the next file the commas may stand in another column.
-    return Question(KEY, text, choices, default=JOIN if harmless else "", remember=False)
+    return ImportQuestion(KEY, text, choices, default=JOIN if harmless else "", remember=False)

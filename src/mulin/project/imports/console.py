@@ -6,21 +6,21 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
 from mulin.core import typed
-from mulin.project.imports.memory import Memory
-from mulin.project.imports.questions import Asked, Draft, Origin
-from mulin.project.imports.readings import Readings
+from mulin.project.imports.memory import RememberedChoices
+from mulin.project.imports.questions import AnswerOrigin, AskedQuestion, ImportDraft
+from mulin.project.imports.readings import ParsedPreview
 from mulin.project.spreadsheet import BadTable
 
-ORIGINS = {
-    Origin.GIVEN: "",
-    Origin.PRESELECTED: "",
-    Origin.REMEMBERED: "这是上次导入同样列名的表时选的。",
-    Origin.RETURNED: "这些行退回以前是这样选的。",
-    Origin.DEFAULT: "",
+ORIGIN_NOTES = {
+    AnswerOrigin.GIVEN: "",
+    AnswerOrigin.PRESELECTED: "",
+    AnswerOrigin.REMEMBERED: "这是上次导入同样列名的表时选的。",
+    AnswerOrigin.RETURNED: "这些行退回以前是这样选的。",
+    AnswerOrigin.DEFAULT: "",
 }
 
 
-def parse_answers(options: Sequence[str]) -> dict[str, str]:
+def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
     """Parse `--answer KEY=VALUE` options into a dict."""
     for option in options:
         if "=" not in option:
@@ -28,17 +28,17 @@ def parse_answers(options: Sequence[str]) -> dict[str, str]:
     return {key: value for key, _equals, value in (option.rpartition("=") for option in options)}
 
 
-def parse_units(units: Sequence[str]) -> dict[str, str]:
+def parse_unit_options(units: Sequence[str]) -> dict[str, str]:
     """Parse `--unit` options into answers, keyed by the alias of the question that each answers."""
     return {f"unit:{'money' if unit in typed.MONEY_UNITS else 'area'}": unit for unit in units}
 
 
-def _is_open(one: Asked) -> bool:
+def _needs_explicit_answer(one: AskedQuestion) -> bool:
     """Return whether a question needs `--answer`; with no preview, a remembered answer cannot override a default."""
-    return not one.answer or (one.origin is Origin.REMEMBERED and one.question.default not in {"", one.answer})
+    return not one.answer or (one.origin is AnswerOrigin.REMEMBERED and one.question.default not in {"", one.answer})
 
 
-def check_answers(draft: Draft, given: Mapping[str, str], *, other_sheets: bool = False) -> None:
+def validate_given_answers(draft: ImportDraft, given: Mapping[str, str], *, other_sheets: bool = False) -> None:
     """Refuse an answer that is not a valid choice or matches no question, so that typos are noticed."""
     for key, value in given.items():
         if key in draft.asked:
@@ -49,21 +49,21 @@ def check_answers(draft: Draft, given: Mapping[str, str], *, other_sheets: bool 
             raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked) or '无'}")
 
 
-def describe_columns(last: Memory, head: tuple[str, ...]) -> Iterator[str]:
+def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) -> Iterator[str]:
     """Yield a line naming the column choices reused from an earlier import, if there are any."""
     if last.columns:
         chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
         yield f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。"
 
 
-def describe_questions(draft: Draft) -> Iterator[str]:
+def describe_questions(draft: ImportDraft) -> Iterator[str]:
     """Yield each import question with its answer, or with the options that would answer it."""
     for key, one in draft.asked.items():
         question = one.question
-        if not _is_open(one):
+        if not _needs_explicit_answer(one):
             others = "、".join(value for value, _label in question.choices if value != one.answer)
-            change = "" if one.origin is Origin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}（{others}）"
-            yield f"{question.text}{question.evidence} → {one.label}。{ORIGINS[one.origin]}{change}"
+            change = "" if one.origin is AnswerOrigin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}（{others}）"
+            yield f"{question.text}{question.evidence} → {one.label}。{ORIGIN_NOTES[one.origin]}{change}"
         else:
             last = f"上次导入同样列名的表时选的是“{one.label}”。" if one.answer else ""
             yield f"请回答：{question.text}{question.evidence}{last}"
@@ -71,13 +71,13 @@ def describe_questions(draft: Draft) -> Iterator[str]:
                 yield f"  --answer {shlex.quote(f'{key}={value}')}  {label}"
 
 
-def require_answers(draft: Draft) -> None:
+def require_all_answered(draft: ImportDraft) -> None:
     """Refuse an import while any of its questions is unanswered."""
-    if count := sum(map(_is_open, draft.asked.values())):
+    if count := sum(map(_needs_explicit_answer, draft.asked.values())):
         raise BadTable(f"有 {count} 个问题要先回答，什么也没有存。")
 
 
-def describe_readings(readings: Readings) -> Iterator[str]:
+def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:
     """Yield how the first rows' cells were interpreted, and each numeric column's total, minimum and maximum."""
     for number, cells in readings.rows:
         if read := [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]:

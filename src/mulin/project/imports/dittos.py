@@ -6,19 +6,19 @@ import re
 
 from django.utils.translation import gettext as _
 
-from mulin.project.imports.questions import Draft
-from mulin.project.imports.who import ADDRESS
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.imports.who import ADDRESS_FIELDS
 
 _DITTO = re.compile(r"""[（(]?(?:[住地]址)?同上[)）]?|[〃″"“”]{1,2}""")
 
 
-def fill_dittos(draft: Draft) -> None:
+def fill_ditto_marks(draft: ImportDraft) -> None:
     """Replace a ditto mark with the text of the row directly above, even if that row is skipped.
 
     A ditto below a gap is an error. So is one in a re-uploaded file of rejected rows, which were not adjacent.
     """
     filled: set[int] = set()
-    for code in (code for code in ADDRESS if code in draft.mapped):
+    for code in (code for code in ADDRESS_FIELDS if code in draft.mapped):
         above: dict[int, str] = {}  # by the number of the line below
         for line in draft.all_lines:
             text = draft.get_row_text(line, code)

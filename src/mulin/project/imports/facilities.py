@@ -28,15 +28,15 @@ from mulin.core.places.opening_hours import describe_opening_hours as hours_said
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records.days import to_local_date
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
-from mulin.project.imports.points import read_point
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.project.imports.points import parse_coordinates
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import FACILITIES, Mapped
 
-_WHEELS = {
+_STEP_FREE_WORDS = {
     "是": StepFree.YES,
     "能": StepFree.YES,
     "有": StepFree.YES,
@@ -48,7 +48,7 @@ _WHEELS = {
     "no": StepFree.NO,
 }
 SOURCE = "名单"
-_ALSO = {
+_NEED_SYNONYMS = {
     "market": "菜场 菜市场 农贸市场 集贸市场 生鲜店 生鲜超市",
     "pharmacy": "药房 大药房",
     "clinic": "诊所 门诊部 卫生室 卫生所 卫生院 卫生服务站 卫生服务中心 社区卫生服务站 社区卫生服务中心 医院",
@@ -77,12 +77,12 @@ class FacilitiesImport:
         coordinates: str = CoordinateSystem.WGS84,
     ) -> None:
         self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
-        self._atlas = Atlas()
+        self._atlas = PlaceIndex()
         self._needs: dict[str, str] = {}
         known = list(Need.objects.order_by("starts_on"))
         self._names = list(dict.fromkeys(need.title for need in known if need.ends_on is None))
         for need in known:
-            self._needs |= {build_name_key(text): need.code for text in _ALSO.get(need.code, "").split()}
+            self._needs |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
         for need in known:  # a street's own names come first
             self._needs |= {build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
         rows = Facility.objects.filter(ends_on=None)
@@ -95,10 +95,10 @@ class FacilitiesImport:
         self._changed: list[tuple[Facility, FacilityDetails]] = []
         self._seen: set[tuple[str, str, str]] = set()
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._new, self._changed, self._closing, self._seen = [], [], [], set()
-        return walk(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
+        return validate_import_rows(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
     def _parse_facility_category(self, text: str) -> str:
         code = self._needs.get(build_name_key(text), "")
@@ -118,16 +118,16 @@ class FacilitiesImport:
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
         return path
 
-    def _plan_facility_row(self, row: Row) -> str:
+    def _plan_facility_row(self, row: ImportRow) -> str:
         name = row.parse_field("name", "", clean_place_name, row.text("name"))
         need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
         path = row.parse_field(
             "community", "", self._resolve_community_path, collapse_whitespace(row.text("community"))
         )
-        point = row.parse_field("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
+        point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
-        wheels = row.parse_field("step_free", "", _wheels, row.text("step_free"))
+        wheels = row.parse_field("step_free", "", _parse_step_free, row.text("step_free"))
         if row.faults:
             return ""
         key = path, need, build_name_key(name)
@@ -152,7 +152,7 @@ class FacilitiesImport:
             source=collapse_whitespace(row.text("source"))[:200] or (before.source if before else SOURCE),
             name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
             phone=phone or (before.phone if before else ""),
-            hours=_hours(hours, before.hours if before else ""),
+            hours=_merge_opening_hours(hours, before.hours if before else ""),
             capacity=before.capacity if before else None,
             step_free=wheels or (before.step_free if before else ""),
             checked_on=before.checked_on if before else None,
@@ -173,12 +173,12 @@ class FacilitiesImport:
     def _arrangements(self) -> list[watching.Arrangement]:
         return [one for _watch, one in watching.list_all_arrangements(self._now)]
 
-    def _note_dependent_arrangements(self, row: Row, facility: Facility) -> None:
+    def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:
         """Add the arrangements that depend on a facility to the preview."""
         if titles := [one.title for one in self._arrangements if watching.get_dependency_key(facility) in one.rests_on]:
             row.note_change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated facilities, all or none."""
         new = defaultdict[str, list[Facility]](list)
         for row in self._new:
@@ -196,15 +196,15 @@ class FacilitiesImport:
                 update_facility(facility=facility, said=said, by=self._by, now=self._now)
 
 
-def _hours(written: OpeningHours | None, before: str) -> str:
+def _merge_opening_hours(written: OpeningHours | None, before: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
     if written is None or (before and hours_said(parse_opening_hours(before)) == hours_said(written)):
         return before
     return written.text
 
 
-def _wheels(text: str) -> str:
+def _parse_step_free(text: str) -> str:
     said = build_name_key(text)
-    if said and said not in _WHEELS:
+    if said and said not in _STEP_FREE_WORDS:
         raise Wrong("step_free", _("轮椅进不进得去，请写“是”或“否”。"))
-    return _WHEELS[said].value if said else ""
+    return _STEP_FREE_WORDS[said].value if said else ""

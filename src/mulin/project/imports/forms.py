@@ -9,8 +9,8 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.models import Place
-from mulin.project.imports.questions import Draft, Origin
-from mulin.project.spreadsheet.field import Field
+from mulin.project.imports.questions import AnswerOrigin, ImportDraft
+from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import Mapped
 
 
@@ -24,11 +24,11 @@ class UploadForm(forms.Form):
     )
 
 
-class MappingForm(forms.Form):
+class ColumnMappingForm(forms.Form):
     """A form for mapping columns to fields, and choosing the community of rows that name none."""
 
     def __init__(
-        self, *args: Any, wanted: tuple[Field, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
+        self, *args: Any, wanted: tuple[ImportField, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
         self.chosen = "mapped" in self.data  # somebody looked at the columns
@@ -45,7 +45,7 @@ class MappingForm(forms.Form):
         )
 
     @staticmethod
-    def build_form_data(wanted: tuple[Field, ...], mapped: Mapped) -> dict[str, str]:
+    def build_form_data(wanted: tuple[ImportField, ...], mapped: Mapped) -> dict[str, str]:
         """Build the form data that represents a column mapping."""
         return {one.code: str(mapped.get(one.code, "")) for one in wanted}
 
@@ -78,17 +78,17 @@ class MappingForm(forms.Form):
 class QuestionsForm(forms.Form):
     """A form with an import's questions and known answers; defaults are not ticked, so the user must choose."""
 
-    def __init__(self, draft: Draft) -> None:
+    def __init__(self, draft: ImportDraft) -> None:
         super().__init__()
         origins = {
-            Origin.REMEMBERED: gettext("这是您上次导入同样列名的表时选的，可以改。"),
-            Origin.RETURNED: gettext("这些行退回以前是这样选的，可以改。"),
+            AnswerOrigin.REMEMBERED: gettext("这是您上次导入同样列名的表时选的，可以改。"),
+            AnswerOrigin.RETURNED: gettext("这些行退回以前是这样选的，可以改。"),
         }
         for question, answer, origin in draft.asked.values():
             self.fields[question.field_name] = forms.ChoiceField(
                 label=question.text,
                 choices=question.choices,
-                initial=None if origin is Origin.DEFAULT else answer,
+                initial=None if origin is AnswerOrigin.DEFAULT else answer,
                 help_text=f"{question.evidence} {origins.get(origin, '')}".strip(),
                 widget=forms.RadioSelect,
             )

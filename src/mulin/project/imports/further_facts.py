@@ -22,10 +22,10 @@ from mulin.core.people.sensitive import authorize_sensitive_read, split_into_bat
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.typed.identity_numbers import extract_birth_date
-from mulin.project.imports.further_columns import get_reader
-from mulin.project.imports.marks import MARKS, Said, describe_said, load_said
+from mulin.project.imports.further_columns import get_lookup_viewer
+from mulin.project.imports.marks import MARKS, ImportedMark, describe_imported_mark, load_imported_marks
 from mulin.project.imports.particulars import COLUMNS, NUMBER
-from mulin.project.imports.plan import FIRST_CHANGES, Row, Wrong
+from mulin.project.imports.plan import FIRST_CHANGES, ImportRow, Wrong
 from mulin.project.spreadsheet import Sheet
 
 PURPOSE = gettext_noop("核对导入的名单")
@@ -33,7 +33,7 @@ _READ = {*PARTICULARS, NUMBER, MARKS}
 
 
 @dataclass(frozen=True, slots=True)
-class News:
+class DetailChanges:
     """The details in an import row that are not stored yet; new marks have no primary key."""
 
     particulars: tuple[tuple[str, str | date], ...] = ()
@@ -44,11 +44,11 @@ class News:
         return bool(self.particulars or self.number or self.marks)
 
 
-class FurtherFacts:
+class StoredDetails:
     """The stored details of the residents that an import may refer to, loaded in bulk."""
 
     def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
-        self._by, self._reader, self._now, self._today = by, get_reader(by), now, to_local_date(now)
+        self._by, self._reader, self._now, self._today = by, get_lookup_viewer(by), now, to_local_date(now)
         texts = [sheet.texts.get(line.number, {}) for line in sheet.lines]
         self.is_empty = not any(_READ & one.keys() for one in texts)
         numbers = {one[NUMBER] for one in texts if NUMBER in one}
@@ -75,22 +75,22 @@ class FurtherFacts:
             for mark in Mark.objects.filter(person__in=some).order_by("pk") if self._kinds else ():
                 self._marks[mark.person_id].append(mark)
 
-    def require_unique_number(self, row: Row) -> None:
+    def require_unique_number(self, row: ImportRow) -> None:
         """Refuse an identity number that an earlier row already has."""
         if (number := row.text(NUMBER)) and (first := self._lines.setdefault(number, row.line)) != row.line:
             raise Wrong("id_card", _("身份证号和第 %(line)s 行的一样，请核对。") % {"line": first})
 
-    def has_another_number(self, row: Row, key: int) -> bool:
+    def has_another_number(self, row: ImportRow, key: int) -> bool:
         """Return whether the row and the person both have an identity number and the two differ."""
         if not row.text(NUMBER):
             return False
         self.load_people([key])
         return self._numbers.get(key, "") not in {"", row.text(NUMBER)}
 
-    def compute_detail_changes(self, row: Row, key: int, who: str, path: str) -> News:
+    def compute_detail_changes(self, row: ImportRow, key: int, who: str, path: str) -> DetailChanges:
         """Return what a row adds to a person's stored details; a negative `key` means a new person."""
         if self.is_empty:
-            return News()
+            return DetailChanges()
         self.load_people([key])
         person, may = self._people.get(key), self._reader.can(SENSITIVE, path)
         number = row.text(NUMBER) if may and not self._numbers.get(key) else ""
@@ -100,10 +100,10 @@ class FurtherFacts:
             row.note_change(who, _("身份证号"), "", _("加密保存"))
         if number:
             self._numbers[key] = number
-        return News(particulars, number, marks)
+        return DetailChanges(particulars, number, marks)
 
     def _compare_particulars(
-        self, row: Row, person: Person | None, who: str, *, may: bool
+        self, row: ImportRow, person: Person | None, who: str, *, may: bool
     ) -> Iterator[tuple[str, str | date]]:
         said: dict[str, str | date] = {name: row.text(name) for name in PARTICULARS if row.text(name)}
         if not may:
@@ -131,14 +131,14 @@ class FurtherFacts:
                 self._shown["ethnicity"] += [person] * bool(old and name == "ethnicity")
             yield name, value
 
-    def _check_birth_date(self, row: Row, day: date) -> None:
+    def _check_birth_date(self, row: ImportRow, day: date) -> None:
         try:
             clean_birth_date(day, self._now)
         except Refusal as refusal:
             raise Wrong("birth_year" if row.text("birth_year") else "id_card", str(refusal)) from refusal
 
-    def _compare_marks(self, row: Row, person: Person | None, who: str, path: str) -> Iterator[Mark]:
-        for said in load_said(row.text(MARKS)):
+    def _compare_marks(self, row: ImportRow, person: Person | None, who: str, path: str) -> Iterator[Mark]:
+        for said in load_imported_marks(row.text(MARKS)):
             kind = next((one for one in self._kinds if one.name == said.name and path.startswith(one.place_path)), None)
             if kind is None:
                 self.foreign_kinds[said.name] = None
@@ -146,15 +146,15 @@ class FurtherFacts:
             hers = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
             running = next((mark for mark in hers if (mark.ends_on or self._today) >= self._today), None)
             mark = self._build_mark(said, kind, running)
-            if mark is None or any(_list_values(mark) == _list_values(one) for one in hers):
+            if mark is None or any(_get_mark_values(mark) == _get_mark_values(one) for one in hers):
                 continue
             set_mark_checked(mark, kind, self._by, self._today)
             if person:
-                row.note_change(who, _("标签"), running and _describe(running, kind), _describe(mark, kind))
+                row.note_change(who, _("标签"), running and _describe_mark(running, kind), _describe_mark(mark, kind))
                 self._shown["marks"] += [person] * bool(running)
             yield mark
 
-    def _build_mark(self, said: Said, kind: MarkKind, running: Mark | None) -> Mark | None:
+    def _build_mark(self, said: ImportedMark, kind: MarkKind, running: Mark | None) -> Mark | None:
         """Return the person's current mark updated from the list, or a new one; values not in the list are kept."""
         if running is None and not said.holds:
             return None
@@ -176,16 +176,16 @@ class FurtherFacts:
             )
 
 
-def _list_values(mark: Mark) -> tuple[str, date | None, date | None]:
+def _get_mark_values(mark: Mark) -> tuple[str, date | None, date | None]:
     return mark.value, mark.starts_on, mark.ends_on
 
 
-def _describe(mark: Mark, kind: MarkKind) -> str:
+def _describe_mark(mark: Mark, kind: MarkKind) -> str:
     days = (day.isoformat() if day else "" for day in (mark.starts_on, mark.ends_on))
-    return describe_said(Said(kind.name, True, mark.value, *days), kind.title)
+    return describe_imported_mark(ImportedMark(kind.name, True, mark.value, *days), kind.title)
 
 
-def assign_news(news: Sequence[tuple[int, News]]) -> tuple[dict[int, str], list[Mark]]:
+def assign_numbers_and_marks(news: Sequence[tuple[int, DetailChanges]]) -> tuple[dict[int, str], list[Mark]]:
     """Attach new identity numbers and marks to their people, once these are saved and have primary keys."""
     marks = []
     for key, one in news:

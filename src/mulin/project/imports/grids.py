@@ -15,42 +15,42 @@ from mulin.core.places.models import GridPlace
 from mulin.core.places.normal import collapse_whitespace
 from mulin.core.places.queries import get_community_path, list_communities
 from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
-from mulin.project.imports.further_columns import ColumnFinder, list_words, tell_unread
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Row, Wrong
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet.field import NOTHING
+from mulin.project.imports.further_columns import FactColumnFinder, list_distinct_values, report_ignored_values
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportRow, Wrong
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet.field import EMPTY_WORDS
 
 GRID = "grid"
-NO_GRID = frozenset((*NOTHING, "未划入网格", "未划分", "待定"))
-MOST_NAMED = 8
+NO_GRID = frozenset((*EMPTY_WORDS, "未划入网格", "未划分", "待定"))
+MAX_NAMES_SHOWN = 8
 
 
-def read_grids(draft: Draft) -> None:
+def read_grid_column(draft: ImportDraft) -> None:
     """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
     if "name" not in draft.mapped:
         return
-    for column in ColumnFinder(draft).claim_fact_columns(facts.get_facts([GRID])[GRID]):
-        words = [word for word in list_words(draft, column) if word.lower() not in NO_GRID]
+    for column in FactColumnFinder(draft).claim_fact_columns(facts.get_facts([GRID])[GRID]):
+        words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
         unread = [word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word]
         homes = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
-        names = {word: name for word in words if word not in unread and (name := _clean_name(word, homes))}
-        tell_unread(draft, column, unread)
+        names = {word: name for word in words if word not in unread and (name := _clean_grid_name(word, homes))}
+        report_ignored_values(draft, column, unread)
         for line in draft.sheet.lines:
             if name := names.get(line.cells[column].text, ""):
                 draft.set_text(line.number, GRID, name)
-        draft.add_preview_column(column, _("网格"), partial(_get_name, names))
+        draft.add_preview_column(column, _("网格"), partial(_get_grid_name, names))
         if some := list(dict.fromkeys(names.values())):
             said = _("按“%(column)s”把楼栋和门牌划入网格，还没有的网格会新建：%(names)s。没有门牌的行不划。")
-            named = _("、").join(some[:MOST_NAMED]) + "…" * (len(some) > MOST_NAMED)
+            named = _("、").join(some[:MAX_NAMES_SHOWN]) + "…" * (len(some) > MAX_NAMES_SHOWN)
             draft.add_note(said % {"column": draft.sheet.head[column], "names": named})
 
 
-def _get_name(names: dict[str, str], word: str) -> str:
+def _get_grid_name(names: dict[str, str], word: str) -> str:
     return names.get(word, "")
 
 
-def _clean_name(word: str, homes: list[str]) -> str:
+def _clean_grid_name(word: str, homes: list[str]) -> str:
     """Strip a leading community name from a grid's name, and expand a bare number."""
     name = collapse_whitespace(word)
     name = next(
@@ -60,7 +60,7 @@ def _clean_name(word: str, homes: list[str]) -> str:
     return f"第{key}网格" if key.isdecimal() and "网格" not in name else name
 
 
-class ListedGrids:
+class GridAssignments:
     """The management grids named by an import's rows, keyed by the path of each home."""
 
     def __init__(self) -> None:
@@ -69,7 +69,7 @@ class ListedGrids:
         self._news: set[str] = set()
         self._pending: tuple[str, str] | None = None
 
-    def check(self, row: Row, who: str, path: str, *, gone: bool) -> None:
+    def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
         """Refuse a second grid for one door; the row counts only after `accept_row_grid`, and not if the person has left."""
         name, self._pending = row.text(GRID), None
         if not name or gone or path == get_community_path(path):
@@ -81,7 +81,7 @@ class ListedGrids:
             )
         self._pending = who, path
 
-    def accept_row_grid(self, row: Row, outcome: str) -> str:
+    def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
         """Record an accepted row's grid; a new grid turns an otherwise unchanged row into a changed one."""
         pending, self._pending = self._pending, None
         if pending is None or not outcome or row.faults:
@@ -96,7 +96,7 @@ class ListedGrids:
             row.note_change(who, _("网格"), grid and get_grid_title(grid), name)
         return "changed" if outcome == "same" else outcome
 
-    def write(self, journal: Journal, *, by: Viewer) -> None:
+    def write(self, journal: ImportJournal, *, by: Viewer) -> None:
         """Save the grids and their homes; the doors must already exist."""
         if names := {
             path: name for path, (name, _line) in self._homes.items() if get_community_path(path) in self._news

@@ -33,7 +33,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.numbering import BadNumber, parse_register_number
 
-OLD = "message:"  # begins the key of voices that came in before tickets had a column of their own
+LEGACY_KEY_PREFIX = "message:"  # begins the key of voices that came in before tickets had a column of their own
 _HASH = re.compile(r"[0-9a-f]{24}")
 _ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")  # no name tells who
 _WHOLE = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")
@@ -42,28 +42,28 @@ LONG_AGO, NOTHING = datetime(1900, 1, 1, tzinfo=ZONE), "-"  # what no voice has
 SHORTEST_TICKET, LONGEST_TICKET = 6, 60
 
 
-def ticket(number: str) -> str:
+def normalize_ticket_number(number: str) -> str:
     """Normalise a ticket number that is stable across exports; return "" for a mere row number.
 
-    >>> ticket("2025110011"), ticket("GD-2025-00017"), ticket("17"), ticket("0000017")
+    >>> normalize_ticket_number("2025110011"), normalize_ticket_number("GD-2025-00017"), normalize_ticket_number("17"), normalize_ticket_number("0000017")
     ('2025110011', 'GD-2025-00017', '', '')
-    >>> ticket("2025110011.0"), ticket("2 025 110 011"), ticket("２０２５１１００１１")  # as programs save it again
+    >>> normalize_ticket_number("2025110011.0"), normalize_ticket_number("2 025 110 011"), normalize_ticket_number("２０２５１１００１１")  # as programs save it again
     ('2025110011', '2025110011', '2025110011')
     """
-    number = letters(number)
+    number = normalize_for_comparison(number)
     if whole := _WHOLE.fullmatch(number):
         number = whole[1].replace(",", "")
     counted = re.sub(r"\D", "", number).lstrip("0")
     return number if len(counted) >= SHORTEST_TICKET and len(number) <= LONGEST_TICKET else ""
 
 
-def letters(text: str) -> str:
+def normalize_for_comparison(text: str) -> str:
     """Normalise a text for comparison: uniform character width, no whitespace, no invisible characters."""
     return "".join(typed.normalize_input(text).split())
 
 
 @dataclass(frozen=True)
-class Message:
+class ImportedMessage:
     """One imported message, as it will be recorded.
 
     `nth` distinguishes otherwise identical messages. `where` is the location text; with `spotted` it is the
@@ -99,7 +99,7 @@ class Message:
     @cached_property
     def said(self) -> str:
         """Return the message's text, normalised for comparison."""
-        return letters(self.words)
+        return normalize_for_comparison(self.words)
 
     @property
     def nameless_words(self) -> str:
@@ -110,7 +110,7 @@ class Message:
     def sure(self) -> bool:
         """Return whether both the caller and the time of day are known."""
         timed = self.heard is not None and self.heard.astimezone(ZONE).time() != time()
-        return timed and bool(self.phone or not _ANYBODY.fullmatch(letters(self.name)))
+        return timed and bool(self.phone or not _ANYBODY.fullmatch(normalize_for_comparison(self.name)))
 
     @property
     def numbered(self) -> bool:
@@ -120,12 +120,16 @@ class Message:
     @cached_property
     def key(self) -> str:
         """Return the key that identifies a message without a ticket; a hash, as the text may have to be erased."""
-        said = [self.minute.isoformat() if self.minute else "", letters(self.name), extract_phone_digits(self.phone)]
+        said = [
+            self.minute.isoformat() if self.minute else "",
+            normalize_for_comparison(self.name),
+            extract_phone_digits(self.phone),
+        ]
         said += [self.said]
         if not self.sure:
-            said += [get_community_path(self.place.path), letters(self.where)]
+            said += [get_community_path(self.place.path), normalize_for_comparison(self.where)]
         if self.numbered:
-            said += [letters(self.number)]
+            said += [normalize_for_comparison(self.number)]
         name = hashlib.sha256("\n".join(said).encode()).hexdigest()[:32]
         return f"said:{name}" if self.nth == 1 else f"said:{name}:{self.nth}"
 
@@ -133,20 +137,20 @@ class Message:
     def old_keys(self) -> tuple[str, str]:
         """Return the keys that earlier versions gave this message: by its number, and by caller and text."""
         by_words = hashlib.sha256(f"{self.name}\n{self.words}".encode()).hexdigest()[:24]
-        return f"{OLD}{self.number or by_words}"[:80], f"{OLD}{by_words}"
+        return f"{LEGACY_KEY_PREFIX}{self.number or by_words}"[:80], f"{LEGACY_KEY_PREFIX}{by_words}"
 
 
-def _day(moment: datetime | None) -> date | None:
+def _to_optional_local_day(moment: datetime | None) -> date | None:
     return moment and to_local_date(moment)
 
 
-class Outcome(Enum):
+class MatchResult(Enum):
     """The result of comparing an imported message with an earlier one."""
 
     OTHER, SAME, CHANGED = range(3)
 
 
-class Earlier(NamedTuple):
+class KnownMessage(NamedTuple):
     """An already known message: its display name and the values to compare; `words` is None once erased."""
 
     called: str
@@ -159,37 +163,50 @@ class Earlier(NamedTuple):
     confidential: bool = False
 
     @classmethod
-    def from_import_row(cls, one: Message, called: str) -> Earlier:
+    def from_import_row(cls, one: ImportedMessage, called: str) -> KnownMessage:
         """Build a known message from an earlier row of the same import."""
         return cls(
-            called, ticket(one.number), one.key, one.minute, one.said, due=one.due, confidential=one.confidential
+            called,
+            normalize_ticket_number(one.number),
+            one.key,
+            one.minute,
+            one.said,
+            due=one.due,
+            confidential=one.confidential,
         )
 
     @classmethod
-    def from_voice(cls, voice: Voice) -> Earlier:
+    def from_voice(cls, voice: Voice) -> KnownMessage:
         """Build a known message from a stored report; one heard at its recording time counts as undated."""
-        own = voice.source_key.removeprefix(OLD) if voice.source_key.startswith(OLD) else ""
-        number = voice.ticket or ("" if _HASH.fullmatch(own) else ticket(own))
+        own = voice.source_key.removeprefix(LEGACY_KEY_PREFIX) if voice.source_key.startswith(LEGACY_KEY_PREFIX) else ""
+        number = voice.ticket or ("" if _HASH.fullmatch(own) else normalize_ticket_number(own))
         heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)
-        words = None if voice.words.shredded_at else letters(voice.words.text)
+        words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
         known = cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
         return known._replace(due=voice.ticket_due_at, confidential=voice.confidential)
 
-    def compare_message(self, one: Message) -> Outcome:
+    def compare_message(self, one: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
-        known, said = self.words in {None, one.said, letters(one.nameless_words)}, ticket(one.number)
+        known, said = (
+            self.words in {None, one.said, normalize_for_comparison(one.nameless_words)},
+            normalize_ticket_number(one.number),
+        )
         undated = self.heard is None or one.minute is None
-        if said and self.ticket == said and (undated or _day(self.heard) == _day(one.minute)):
-            return Outcome.SAME if known else Outcome.CHANGED
+        if (
+            said
+            and self.ticket == said
+            and (undated or _to_optional_local_day(self.heard) == _to_optional_local_day(one.minute))
+        ):
+            return MatchResult.SAME if known else MatchResult.CHANGED
         if said and self.ticket:
-            return Outcome.OTHER
+            return MatchResult.OTHER
         if self.key == one.key:
-            return Outcome.SAME
-        old = self.key.startswith(OLD) and one.nth == 1 and known
-        return Outcome.SAME if old and (undated or self.heard == one.minute) else Outcome.OTHER
+            return MatchResult.SAME
+        old = self.key.startswith(LEGACY_KEY_PREFIX) and one.nth == 1 and known
+        return MatchResult.SAME if old and (undated or self.heard == one.minute) else MatchResult.OTHER
 
 
-def numbered(number: str) -> Earlier | None:
+def find_by_register_number(number: str) -> KnownMessage | None:
     """Find the report with a register number, as given in Mulin's own exports; return None if there is none."""
     try:
         known = parse_register_number(number)
@@ -197,15 +214,17 @@ def numbered(number: str) -> Earlier | None:
         return None
     rows = Voice.objects.filter(thread__number=known).exclude(state=Voice.State.MISTAKE)
     voice = rows.select_related("thread", "words").first()
-    return Earlier.from_voice(voice) if voice else None
+    return KnownMessage.from_voice(voice) if voice else None
 
 
-def in_register(one: Message) -> Iterable[Earlier]:
+def find_duplicate_candidates(one: ImportedMessage) -> Iterable[KnownMessage]:
     """Return the stored reports that may be the same message, except those entered by mistake."""
     since = one.minute or LONG_AGO
     until = since + MINUTE if one.minute else since
-    which = Q(source_key__in=[one.key, *one.old_keys]) | Q(ticket=ticket(one.number) or NOTHING)
+    which = Q(source_key__in=[one.key, *one.old_keys]) | Q(ticket=normalize_ticket_number(one.number) or NOTHING)
     # an earlier version took the number of the row where the list has a ticket too: only moment and words tell
-    which |= Q(heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=OLD)
+    which |= Q(
+        heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX
+    )
     rows = Voice.objects.filter(which).select_related("thread", "words")
-    return [Earlier.from_voice(voice) for voice in rows if voice.state != Voice.State.MISTAKE]
+    return [KnownMessage.from_voice(voice) for voice in rows if voice.state != Voice.State.MISTAKE]

@@ -13,20 +13,20 @@ from uuid import UUID
 from django.db.models import F
 
 from mulin.core.gate import Viewer
-from mulin.project.imports.journal import Journal, Wrote
-from mulin.project.imports.memory import Memory
+from mulin.project.imports.journal import ImportJournal, WrittenRow
+from mulin.project.imports.memory import RememberedChoices
 from mulin.project.imports.models import Changed, Import, Made
-from mulin.project.imports.plan import Plan
+from mulin.project.imports.plan import ImportPlan
 
 CHUNK = 500
 
 
-def digest(data: bytes) -> str:
+def hash_import_file(data: bytes) -> str:
     """Return the SHA-256 by which a repeated upload of the same file is recognised."""
     return hashlib.sha256(data).hexdigest()
 
 
-def begin(
+def create_import_record(
     *,
     kind: str,
     name: str,
@@ -35,14 +35,14 @@ def begin(
     now: datetime,
     sheet: str = "",
     upload: UUID | None = None,
-    memory: Memory | None = None,
+    memory: RememberedChoices | None = None,
 ) -> Import:
     """Create the `Import` row for an import that has not written anything yet."""
     return Import.objects.create(
         kind=kind,
         name=name[:120],
         sheet=sheet[:120],
-        sha256=digest(data),
+        sha256=hash_import_file(data),
         by=by.ref,
         at=now,
         upload=upload,
@@ -51,14 +51,14 @@ def begin(
     )
 
 
-def add(source: Import, plan: Plan, journal: Journal) -> None:
+def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal) -> None:
     """Record the rows that a batch of an import created and changed; call it in the batch's transaction."""
     ends = [source.place_path] if source.place_path else []  # the first and the last path: what they share, all share
     wrote = journal.list_written_rows()
     while some := list(islice(wrote, CHUNK)):
         paths = [*ends, *(one.path for one in some)]
         ends = [min(paths), max(paths)]
-        Made.objects.bulk_create(_made(source, some))
+        Made.objects.bulk_create(_build_created_row_records(source, some))
         Changed.objects.bulk_create(
             Changed(
                 source=source,
@@ -80,19 +80,21 @@ def add(source: Import, plan: Plan, journal: Journal) -> None:
     source.refresh_from_db()
 
 
-def _made(source: Import, some: list[Wrote]) -> Iterator[Made]:
+def _build_created_row_records(source: Import, some: list[WrittenRow]) -> Iterator[Made]:
     for model in dict.fromkeys(one.model for one in some if one.old is None):
         rows = {one.pk: [one.check, ""] for one in some if one.model is model and one.old is None}
         yield Made(source=source, model=model._meta.label, rows=json.dumps(rows))  # noqa: SLF001
 
 
-def finish(source: Import) -> None:
+def mark_import_done(source: Import) -> None:
     """Mark an import as completely written."""
     source.state = Import.State.DONE
     source.save(update_fields=["state"])
 
 
-def earlier(data: bytes, kind: str, sheet: str = "") -> Import | None:
+def find_previous_import(data: bytes, kind: str, sheet: str = "") -> Import | None:
     """Return the last import of the same file and sheet that was not undone."""
-    there = Import.objects.filter(sha256=digest(data), kind=kind, sheet=sheet[:120]).exclude(state=Import.State.UNDONE)
+    there = Import.objects.filter(sha256=hash_import_file(data), kind=kind, sheet=sheet[:120]).exclude(
+        state=Import.State.UNDONE
+    )
     return there.order_by("-at").first()

@@ -12,14 +12,14 @@ from mulin.project.ready import prepare
 ADDRESS = "https://raw.githubusercontent.com/NateScarlet/holiday-cn/master/YEAR.json"
 
 
-def add_parser(commands: Any) -> None:
+def add_holidays_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("holidays", help="a year's days off (JSON of holiday-cn)")
     one.add_argument("file", help=f"a copy of {ADDRESS}, or - for standard input")
     one.add_argument("--dry-run", action="store_true", help="read only")
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_import_holidays_command)
 
 
-def run(args: argparse.Namespace) -> int:
+def run_import_holidays_command(args: argparse.Namespace) -> int:
     """Import a year's holidays, keeping days set by staff; return 0, or 2 if the file is unreadable."""
     prepare()
     from django.utils import timezone  # noqa: PLC0415

@@ -20,39 +20,45 @@ from mulin.core.places.actions import LONGEST_CODE
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import build_natural_sort_key, collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES, get_community_path
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.listed_homes import GROUP, ListedHome, build_estate_key, is_similar, read_home
-from mulin.project.imports.plan import Row, Wrong
-from mulin.project.imports.questions import Draft, Question
-from mulin.project.imports.who import ADDRESS, PLANNED, join_door
-from mulin.project.spreadsheet.field import head_key
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.listed_homes import (
+    GROUP,
+    ParsedHome,
+    build_estate_key,
+    is_similar_estate_name,
+    parse_home_address,
+)
+from mulin.project.imports.plan import ImportRow, Wrong
+from mulin.project.imports.questions import ImportDraft, ImportQuestion
+from mulin.project.imports.who import ADDRESS_FIELDS, PLANNED, join_address_cells
+from mulin.project.spreadsheet.field import normalize_heading
 
-LONGEST_ESTATE, MOST_NAMED, MOST_COMPARED = 40, 8, 200
+LONGEST_ESTATE, MAX_NAMES_SHOWN, MOST_COMPARED = 40, 8, 200
 BACK, NONE = "back", "none"
 _ESTATE = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")
 _PART = re.compile("(?:.期|[^小]区)$")
-Homes = dict[int, ListedHome]  # by line
+Homes = dict[int, ParsedHome]  # by line
 
 
-def plan_homes(draft: Draft) -> None:
+def plan_missing_homes(draft: ImportDraft) -> None:
     """Ask about unclear addresses, and give each row in a new building its position in the place tree."""
     if draft.open_questions or not {"door", "building"} & draft.mapped.keys():
         return
-    atlas = Atlas(doors=False, buildings=True)
-    _find_communities(draft, atlas)
+    atlas = PlaceIndex(doors=False, buildings=True)
+    _infer_row_communities(draft, atlas)
     _ask_about_sheet_name(draft, atlas)
-    if draft.community and not _may_create(draft, draft.community) and not atlas.has_buildings(draft.community):
+    if draft.community and not _may_create_places(draft, draft.community) and not atlas.has_buildings(draft.community):
         said = _("%(place)s还没有楼栋。请社区书记或街道办来导入这份名单，楼栋会照住址一起建好。")
         draft.add_note(said % {"place": draft.community.title})
-    for community, homes in _read_unknown_homes(draft, atlas).items():
-        _CommunityTree(draft, atlas, community, homes).plan()
+    for community, homes in _collect_unregistered_homes(draft, atlas).items():
+        _CommunityPlanner(draft, atlas, community, homes).plan()
 
 
-def _may_create(draft: Draft, community: Place) -> bool:
+def _may_create_places(draft: ImportDraft, community: Place) -> bool:
     return draft.by.ref == SYSTEM.ref or draft.by.can("places.edit", community.path)
 
 
-def _find_communities(draft: Draft, atlas: Atlas) -> None:
+def _infer_row_communities(draft: ImportDraft, atlas: PlaceIndex) -> None:
     """Give each row without a community the one that its address names in full."""
     names = [place.name for place in atlas.by_path.values() if place.kind in COMMUNITIES]
     for line in draft.sheet.lines if draft.community is None else ():
@@ -64,7 +70,7 @@ def _find_communities(draft: Draft, atlas: Atlas) -> None:
                 draft.set_text(line.number, "community", longest)
 
 
-def _ask_about_sheet_name(draft: Draft, atlas: Atlas) -> None:
+def _ask_about_sheet_name(draft: ImportDraft, atlas: PlaceIndex) -> None:
     """Ask whether a sheet named after an estate applies to its rows that name no estate."""
     name = collapse_whitespace(draft.sheet.name)
     if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.find_place_by_name(name, COMMUNITIES):
@@ -75,41 +81,45 @@ def _ask_about_sheet_name(draft: Draft, atlas: Atlas) -> None:
         return
     text = _("工作表叫“%(name)s”。没有写小区的行，都是这个小区的吗？") % {"name": name}
     if (
-        draft.ask_question(Question(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
+        draft.ask_question(ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
         == "yes"
     ):
         for line in bare:
             draft.set_text(line, "compound", name)
 
 
-def _read_unknown_homes(draft: Draft, atlas: Atlas) -> dict[Place, Homes]:
+def _collect_unregistered_homes(draft: ImportDraft, atlas: PlaceIndex) -> dict[Place, Homes]:
     found: dict[Place, Homes] = defaultdict(dict)
-    read: dict[tuple[str, ...], tuple[Place | None, ListedHome | None]] = {}
+    read: dict[tuple[str, ...], tuple[Place | None, ParsedHome | None]] = {}
     for line in draft.sheet.lines:
-        cells = tuple(draft.get_row_text(line, code) for code in ADDRESS)
+        cells = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
         if cells not in read:
             read[cells] = None, None
             with suppress(Wrong):  # reported when the row is checked
-                read[cells] = _read_address(draft, atlas, Row(dict(zip(ADDRESS, cells, strict=True))))
+                read[cells] = _parse_unregistered_address(
+                    draft, atlas, ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
+                )
         community, home = read[cells]
         if community and home:
             found[community][line.number] = home
     return found
 
 
-def _read_address(draft: Draft, atlas: Atlas, row: Row) -> tuple[Place | None, ListedHome | None]:
+def _parse_unregistered_address(
+    draft: ImportDraft, atlas: PlaceIndex, row: ImportRow
+) -> tuple[Place | None, ParsedHome | None]:
     named = row.text("community")
     community = atlas.get_community(named, "community") if named else draft.community
-    if community is None or community.kind not in COMMUNITIES or not _may_create(draft, community):
+    if community is None or community.kind not in COMMUNITIES or not _may_create_places(draft, community):
         return None, None
     if row.text("building").isdecimal():
-        is_group = GROUP in head_key(draft.sheet.head[draft.mapped["building"]]).replace("楼栋或组", "")
+        is_group = GROUP in normalize_heading(draft.sheet.head[draft.mapped["building"]]).replace("楼栋或组", "")
         row.texts["building"] += GROUP if is_group else "" if row.text("door") else "幢"
-    text = join_door(row)
+    text = join_address_cells(row)
     houses = atlas.find_buildings(community, text)
-    if len(houses) == 1 and _is_meant(atlas, houses[0], text):
+    if len(houses) == 1 and _is_certain_building_match(atlas, houses[0], text):
         return None, None
-    home = read_home(text, [atlas.by_path[atlas.get_parent_path(community.path)].name, community.name])
+    home = parse_home_address(text, [atlas.by_path[atlas.get_parent_path(community.path)].name, community.name])
     if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
         return None, None
     if len(houses) > 1 and not (home.estate or home.house):  # the check asks her to name the estate
@@ -120,7 +130,7 @@ def _read_address(draft: Draft, atlas: Atlas, row: Row) -> tuple[Place | None, L
     return community, home
 
 
-def _is_meant(atlas: Atlas, house: Place, text: str) -> bool:
+def _is_certain_building_match(atlas: PlaceIndex, house: Place, text: str) -> bool:
     """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
     written, above = address.parse_address(text), atlas.by_path[atlas.get_parent_path(house.path)]
     part = _PART.search(above.name_key) if above.kind not in COMMUNITIES else None
@@ -128,10 +138,10 @@ def _is_meant(atlas: Atlas, house: Place, text: str) -> bool:
     return address.matches_building_type(text, house.name) and not leaves_out_part
 
 
-class _CommunityTree:
+class _CommunityPlanner:
     """A planner of one community's new places; its question keys stay stable once part of the list is stored."""
 
-    def __init__(self, draft: Draft, atlas: Atlas, community: Place, homes: Homes) -> None:
+    def __init__(self, draft: ImportDraft, atlas: PlaceIndex, community: Place, homes: Homes) -> None:
         self._draft, self._community, self._homes = draft, community, homes
         below = [one for one in atlas.by_path.values() if get_community_path(one.path) == community.path != one.path]
         self._estates = {one.path: one.name for one in below if one.kind != Kind.BUILDING}
@@ -148,10 +158,10 @@ class _CommunityTree:
         names = self._choose_building_names()
         new = {key: name for key, name in names.items() if key not in self._buildings}
         creates = bool(new) and self._ask_to_create_buildings(new)
-        entrances = {(_get_key(home), home.door) for home in self._homes.values() if home.unit}
-        planned: dict[tuple[str, str], list[ListedHome]] = defaultdict(list)
+        entrances = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
+        planned: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
         for line, home in self._homes.items():
-            key, name = _get_key(home), names[_get_key(home)]
+            key, name = _get_building_key(home), names[_get_building_key(home)]
             if key in new and not creates:
                 continue
             if home.word and not address.matches_building_type(f"1{home.word}", name):
@@ -167,7 +177,7 @@ class _CommunityTree:
 
     def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **more: str) -> str:
         said = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
-        return self._draft.ask_question(Question(f"{name}:{self._community.code}", said, tuple(choices), **more))  # type: ignore[arg-type]
+        return self._draft.ask_question(ImportQuestion(f"{name}:{self._community.code}", said, tuple(choices), **more))  # type: ignore[arg-type]
 
     def _unify_estate_names(self) -> None:
         """Give each estate one name: the registered one, or else the most frequent spelling."""
@@ -179,7 +189,7 @@ class _CommunityTree:
         written = set(map(build_estate_key, listed))
         for first, second in combinations(list(names)[:MOST_COMPARED], 2):
             if second in written and names[second] not in known and names[first] != names[second]:
-                if not is_similar(first, second):
+                if not is_similar_estate_name(first, second):
                     continue
                 text = _("“%(one)s”和“%(other)s”是同一个地方吗？") % {"one": names[first], "other": names[second]}
                 choices = [("same", _("是，都算“%(name)s”") % {"name": names[first]}), ("other", _("不是，是两个地方"))]
@@ -229,9 +239,9 @@ class _CommunityTree:
         words: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
         flats = set()
         for home in self._homes.values():
-            words[_get_key(home)].update([home.word] if home.word else [])
+            words[_get_building_key(home)].update([home.word] if home.word else [])
             if len(home.door) > 2:
-                flats.add(_get_key(home))
+                flats.add(_get_building_key(home))
         names = {}
         for key, said in words.items():
             if key in self._buildings or not key[1].isascii():
@@ -249,9 +259,11 @@ class _CommunityTree:
 
     def _ask_to_create_buildings(self, new: dict[tuple[str, str], str]) -> bool:
         some = [estate + name for (estate, _number), name in new.items()]
-        named = _("、").join(sorted(some, key=build_natural_sort_key)[:MOST_NAMED]) + "…" * (len(some) > MOST_NAMED)
+        named = _("、").join(sorted(some, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + "…" * (
+            len(some) > MAX_NAMES_SHOWN
+        )
         text = _("%(place)s还没有这些楼栋（组、路），要照名单新建吗？%(names)s")
-        question = Question(
+        question = ImportQuestion(
             f"buildings:{self._community.code}",
             text % {"place": self._community.title, "names": named},
             (("create", _("照名单新建")), (BACK, _("退回这些行"))),
@@ -261,7 +273,7 @@ class _CommunityTree:
         return self._draft.ask_question(question) == "create"
 
     def _add_tree_to_preview(
-        self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ListedHome]]
+        self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ParsedHome]]
     ) -> None:
         by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
         for key in sorted(planned, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
@@ -273,5 +285,5 @@ class _CommunityTree:
             self._draft.tree.append((" · ".join(filter(None, [self._community.title, estate])), rows))
 
 
-def _get_key(home: ListedHome) -> tuple[str, str]:
+def _get_building_key(home: ParsedHome) -> tuple[str, str]:
     return home.estate, home.number or home.house

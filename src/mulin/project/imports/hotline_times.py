@@ -11,8 +11,8 @@ from mulin.core import typed
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.days import end_of_day
 from mulin.core.refusals import Refusal
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet.field import head_key
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet.field import normalize_heading
 from mulin.project.spreadsheet.hotline_heads import PASSED_ON
 
 _HANDOVER = [f"{word}{kind}" for kind in ("时间", "日期") for word in (*PASSED_ON, "派发", "下派")]
@@ -22,29 +22,29 @@ _UNITS = {"工作日": "working_days", "小时": "hours"}
 
 def find_handover_column(head: tuple[str, ...]) -> int | None:
     """Return the index of the hand-over time's column, which is no field as it may double as the call time."""
-    keys = [head_key(one) for one in head]
+    keys = [normalize_heading(one) for one in head]
     return next((keys.index(name) for name in _HANDOVER if name in keys), None)
 
 
-def mark_handover_read(draft: Draft) -> None:
+def mark_handover_column_read(draft: ImportDraft) -> None:
     """Keep the hand-over column out of the preview's list of unread columns."""
     if (column := find_handover_column(draft.sheet.head)) is not None:
         draft.mark_columns_read(column)
 
 
-def read_handover(text: str) -> datetime | None:
+def parse_handover_time(text: str) -> datetime | None:
     """Parse a ticket's hand-over time; return None if it is empty or unreadable."""
     with suppress(Refusal):
         return typed.parse_typed_datetime(text, twenty_four=True) if text else None
     return None
 
 
-def read_deadline(text: str, start: datetime | None) -> datetime | None:
+def parse_ticket_deadline(text: str, start: datetime | None) -> datetime | None:
     """Parse a deadline given as a time, a day, or a span such as 5个工作日 from `start`; None if unreadable."""
     text = typed.normalize_input(text).strip()
     if span := _SPAN.fullmatch(text):
         allowance = clock.TimeAllowance(**{_UNITS.get(span[2], "days"): int(span[1])})
         return clock.add_time_allowance(start, allowance, load_working_calendar()) if start else None
-    moment = read_handover(re.sub("(?:之前|以前|前)$", "", text))
+    moment = parse_handover_time(re.sub("(?:之前|以前|前)$", "", text))
     whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
     return end_of_day(moment.date()) if moment and whole_day else moment

@@ -34,7 +34,7 @@ Values = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Wrote:
+class WrittenRow:
     """A row that an import created or changed, with its place path and the person it is about.
 
     `old` and `new` hold the changed columns before and after. A created row has no `old`; its `check`
@@ -50,26 +50,26 @@ class Wrote:
     new: Values | None = None
 
 
-def columns(model: type[Model]) -> list[str]:
+def list_tracked_columns(model: type[Model]) -> list[str]:
     """List the model columns that the journal tracks: all but the primary key and the uuid."""
     return [one.attname for one in model._meta.concrete_fields if not one.primary_key and one.name != "uuid"]  # noqa: SLF001 - Django's documented options
 
 
-def check(values: Iterable[Any]) -> str:
+def compute_row_checksum(values: Iterable[Any]) -> str:
     """Return a four-digit hex checksum that detects a changed row but is too short to reveal its content."""
-    return f"{crc32(repr(list(map(plain, values))).encode()) & 0xFFFF:04x}"
+    return f"{crc32(repr(list(map(to_json_value, values))).encode()) & 0xFFFF:04x}"
 
 
-def plain(value: Any) -> Any:
+def to_json_value(value: Any) -> Any:
     """Convert a column value to a string, integer or None for JSON."""
     if value is None or isinstance(value, (str, int)):
         return value
     return value.isoformat() if isinstance(value, date) else str(value)
 
 
-def stand(model: type[Model], keys: Iterable[int]) -> Iterator[tuple[int, str, tuple[Any, ...]]]:
+def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tuple[int, str, tuple[Any, ...]]]:
     """Yield the primary key, place path and current values of the rows with the given keys."""
-    rest, names = iter(keys), columns(model)
+    rest, names = iter(keys), list_tracked_columns(model)
     known = {one.name for one in model._meta.concrete_fields}  # noqa: SLF001
     where = OWN_PATHS.get(model) or next(path for name, path in PATHS.items() if name in known)
     while some := list(islice(rest, BATCH)):
@@ -77,7 +77,7 @@ def stand(model: type[Model], keys: Iterable[int]) -> Iterator[tuple[int, str, t
             yield pk, str(path), tuple(values)
 
 
-class Journal:
+class ImportJournal:
     """A recorder of the rows that an import creates and changes."""
 
     def __init__(self) -> None:
@@ -87,7 +87,9 @@ class Journal:
     def track_changes(self, model: type[Model], keys: Iterable[int]) -> None:
         """Remember the current values of rows that are about to be changed."""
         known = self._before.setdefault(model, {})
-        known.update((pk, values) for pk, _path, values in stand(model, [key for key in keys if key not in known]))
+        known.update(
+            (pk, values) for pk, _path, values in fetch_current_rows(model, [key for key in keys if key not in known])
+        )
 
     def track_created(self, rows: Iterable[Model]) -> None:
         """Record rows as newly created, except those already tracked as changing."""
@@ -95,17 +97,17 @@ class Journal:
             if row.pk not in self._before.get(type(row), {}):
                 self._made.setdefault(type(row), {})[row.pk] = None
 
-    def list_written_rows(self) -> Iterator[Wrote]:
+    def list_written_rows(self) -> Iterator[WrittenRow]:
         """Yield every created or changed row in its current state; call it after all writes."""
         for model, keys in self._made.items():
-            for pk, path, values in stand(model, keys):
-                yield Wrote(model, pk, path, check(values))
+            for pk, path, values in fetch_current_rows(model, keys):
+                yield WrittenRow(model, pk, path, compute_row_checksum(values))
         for model, rows in self._before.items():
-            names = columns(model)
+            names = list_tracked_columns(model)
             whose = names.index("person_id") if "person_id" in names else None
-            for pk, path, values in stand(model, rows):
+            for pk, path, values in fetch_current_rows(model, rows):
                 changed = [n for n, old in enumerate(rows[pk]) if old != values[n]]
                 if changed:
-                    old, new = ({names[n]: plain(side[n]) for n in changed} for side in (rows[pk], values))
+                    old, new = ({names[n]: to_json_value(side[n]) for n in changed} for side in (rows[pk], values))
                     person = pk if model is Person else None if whose is None else values[whose]
-                    yield Wrote(model, pk, path, check(values), person, old, new)
+                    yield WrittenRow(model, pk, path, compute_row_checksum(values), person, old, new)

@@ -21,7 +21,7 @@ from mulin.core.records.retention import RetentionCategory
 from mulin.project.imports.models import Changed, Import, Made
 
 MONTH, YEAR = 30, 365
-UNDO = "imports.undo"
+UNDO_RETENTION_KEY = "imports.undo"
 LABELS = {
     "name": gettext_lazy("姓名"),
     "place_path": gettext_lazy("门牌"),
@@ -42,33 +42,35 @@ LABELS = {
 CHOICES: dict[str, type[TextChoices]] = {"sex": Sex, "relation": Relation, "hukou_kind": HukouKind}
 
 
-def _hers(person: Person) -> QuerySet[Changed]:
+def _list_person_changes(person: Person) -> QuerySet[Changed]:
     return Changed.objects.filter(person=person)
 
 
-def _word(name: str, value: object) -> object:
+def _format_stored_value(name: str, value: object) -> object:
     return CHOICES[name](str(value)).label if value and name in CHOICES else value or "—"
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for one in _hers(person).select_related("source").order_by("pk"):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for one in _list_person_changes(person).select_related("source").order_by("pk"):
         old, new = json.loads(one.old), json.loads(one.new)
         said = [
-            f"{LABELS[name]}：{_word(name, old[name])} → {_word(name, new[name])}" for name in old if name in LABELS
+            f"{LABELS[name]}：{_format_stored_value(name, old[name])} → {_format_stored_value(name, new[name])}"
+            for name in old
+            if name in LABELS
         ]
         text = "；".join(said) or "；".join(f"{old[name]} → {new[name]}" for name in old)
         yield PersonalDataRow(one.source.at, _("一份名单改了登记，原来的留着备撤销"), text, _("导入"))
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(rows=_hers(person))
+def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(rows=_list_person_changes(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    return ErasureResult(_hers(person).delete()[0])
+def _erase_person_changes(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(_list_person_changes(person).delete()[0])
 
 
-def _old(now: datetime, days: int) -> QuerySet[Import]:
+def _list_expired_undo_imports(now: datetime, days: int) -> QuerySet[Import]:
     wrote = (Exists(model.objects.filter(source=OuterRef("pk"))) for model in (Made, Changed))
     made, changed = wrote
     return Import.objects.filter(Q(made) | Q(changed), at__lt=retention.compute_retention_cutoff(now, days)).order_by(
@@ -76,32 +78,42 @@ def _old(now: datetime, days: int) -> QuerySet[Import]:
     )
 
 
-def _settle(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001
+def _delete_undo_data(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001
     for model in (Made, Changed):
         model.objects.filter(source__in=rows).delete()
     return len(rows)
 
 
-def _imports(now: datetime, days: int) -> QuerySet[Import]:
+def _list_expired_imports(now: datetime, days: int) -> QuerySet[Import]:
     return Import.objects.filter(at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def days(now: datetime) -> int:
+def get_undo_period_days(now: datetime) -> int:
     """Return the number of days for which an import can be undone."""
-    kept = retention.find_retention_category(UNDO)
+    kept = retention.find_retention_category(UNDO_RETENTION_KEY)
     return retention.get_retention_days(kept, on=now.date()) if kept else MONTH
 
 
-def register() -> None:
+def register_undo_values() -> None:
     """Register the undo values for merging, personal data and retention."""
     merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
     title = gettext_lazy("名单改过的登记")
     personal_data.register(
-        "imports-changes", title, lines=_lines, fates=_fates, erase=_forget, covers=["imports.Changed"], rank=31
+        "imports-changes",
+        title,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_effects,
+        erase=_erase_person_changes,
+        covers=["imports.Changed"],
+        rank=31,
     )
     ground = gettext_lazy("只为撤销导入留着原来的内容")
-    retention.register(RetentionCategory(UNDO, title, MONTH, ground, _old, _settle))
+    retention.register(
+        RetentionCategory(UNDO_RETENTION_KEY, title, MONTH, ground, _list_expired_undo_imports, _delete_undo_data)
+    )
     ground = gettext_lazy("查得到哪天导入过哪份名单")
     retention.register(
-        RetentionCategory("imports.list", gettext_lazy("导入过的名单"), YEAR, ground, _imports, retention.delete_rows)
+        RetentionCategory(
+            "imports.list", gettext_lazy("导入过的名单"), YEAR, ground, _list_expired_imports, retention.delete_rows
+        )
     )

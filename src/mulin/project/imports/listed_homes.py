@@ -20,10 +20,10 @@ _DISTRICT = r"\D{1,2}[^\W小社园苑东南西北中a-zA-Z一二三四五][区�
 _ABOVE = re.compile(rf"^(?:\D{{2,3}}省)?(?:\D{{1,2}}[^城都]市)?(?:{_DISTRICT})?(?=\D{{2}})")
 _ROAD = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")
 _ENDING = re.compile(r"(?<=..)(?:小区|花园|新村|[园苑院村庄])$")
-_TELLING = re.compile(r"[\da-z东南西北中前后上下新老大小]")  # 东区 and 西区 are two estates
+_DISTINGUISHING_CHARACTER = re.compile(r"[\da-z东南西北中前后上下新老大小]")  # 东区 and 西区 are two estates
 
 
-class ListedHome(NamedTuple):
+class ParsedHome(NamedTuple):
     """The parts of an address; `word` is 幢, 组 or similar, and a road or named house has `house`, not `number`."""
 
     estate: str
@@ -39,12 +39,12 @@ class ListedHome(NamedTuple):
         return self.word in {GROUP, "队"}
 
 
-def read_home(text: str, above: Sequence[str]) -> ListedHome | None:
+def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     """Parse an address into its parts, stripping the sub-district and community names given in `above`.
 
-    >>> read_home("桂花社区桂花园3幢2单元201室", ["百果街道", "桂花社区"])
+    >>> parse_home_address("桂花社区桂花园3幢2单元201室", ["百果街道", "桂花社区"])
     ListedHome(estate='桂花园', number='3', word='幢', house='', unit='2', door='201')
-    >>> read_home("人民路12号", ["百果街道", "桂花社区"])
+    >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
     ListedHome(estate='', number='', word='', house='人民路', unit='', door='12')
     """
     rest = _ABOVE.sub("", normalize_input(text))
@@ -58,7 +58,7 @@ def read_home(text: str, above: Sequence[str]) -> ListedHome | None:
             house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
         )
         if is_named_house and not _WORD.search(house) and not house.isascii() and house != "第":
-            return ListedHome(
+            return ParsedHome(
                 "", "", house=house, door="-".join(map(address.normalize_address_number, door.split("-")))
             )
     written = address.parse_address(rest)
@@ -67,11 +67,11 @@ def read_home(text: str, above: Sequence[str]) -> ListedHome | None:
     found = _WORD.search(key, len(written.compound))
     word = found[1] if found else ""
     if word == "号" and not written.door:  # a house number in a village without groups
-        return None if written.compound else ListedHome("", "", house=above[-1], door=written.building)
+        return None if written.compound else ParsedHome("", "", house=above[-1], door=written.building)
     if not (word or written.door):
         return None
     word = GROUP if word.endswith((GROUP, "社")) else _SPELLED.get(word, word)
-    return ListedHome(written.compound.upper(), written.building, word, unit=written.unit, door=written.door)
+    return ParsedHome(written.compound.upper(), written.building, word, unit=written.unit, door=written.door)
 
 
 def build_estate_key(name: str) -> str:
@@ -86,10 +86,10 @@ def build_estate_key(name: str) -> str:
     return re.sub("(?<=..)小区", "", key)
 
 
-def is_similar(one: str, other: str) -> bool:
+def is_similar_estate_name(one: str, other: str) -> bool:
     """Return whether two estate keys differ only in their ending or in one insignificant character.
 
-    >>> is_similar("桂花园", "桂花苑"), is_similar("桂花园", "贵花园"), is_similar("桂花园1期", "桂花园2期")
+    >>> is_similar_estate_name("桂花园", "桂花苑"), is_similar_estate_name("桂花园", "贵花园"), is_similar_estate_name("桂花园1期", "桂花园2期")
     (True, True, False)
     """
     if _ENDING.sub("", one) == _ENDING.sub("", other):
@@ -99,4 +99,4 @@ def is_similar(one: str, other: str) -> bool:
         return False
     _kind, start, end, other_start, other_end = edits[0]
     ours, theirs = one[start:end], other[other_start:other_end]
-    return max(len(ours), len(theirs)) == 1 and not _TELLING.search(ours + theirs)
+    return max(len(ours), len(theirs)) == 1 and not _DISTINGUISHING_CHARACTER.search(ours + theirs)

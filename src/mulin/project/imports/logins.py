@@ -25,17 +25,17 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import write_to_register
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import LOGINS, Mapped
 
 UNIT = "unit"  # stands in the column of roles, and is none
-OF_A_COMMUNITY = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
+COMMUNITY_ROLES = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
 OWN_BODIES = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.OFFICE})
-_ALSO = {
+_ROLE_SYNONYMS = {
     "worker": ("社区工作者", "专职社工", "网格员", "副书记", "副主任", "委员"),
     "secretary": (
         "书记",
@@ -57,34 +57,34 @@ _DIRECTOR = frozenset(
 _STREET = frozenset({"街道", "全街道", "街道办", "街道办事处"})
 
 
-def role_names() -> dict[str, str]:
+def get_role_labels() -> dict[str, str]:
     """Return the labels allowed in the role column, by role code."""
     return {**{code: get_role_name(code) for code in ROLES}, UNIT: str(Login.Kind.UNIT.label)}
 
 
 @cache
-def _role_words() -> dict[str, str]:
-    words = {word: code for code, some in _ALSO.items() for word in some}
+def _build_role_lookup() -> dict[str, str]:
+    words = {word: code for code, some in _ROLE_SYNONYMS.items() for word in some}
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
-            words |= {build_name_key(word): code for code, name in role_names().items() for word in (code, name)}
+            words |= {build_name_key(word): code for code, name in get_role_labels().items() for word in (code, name)}
     return words
 
 
-def is_role(text: str) -> bool:
+def is_role_name(text: str) -> bool:
     """Return whether a text consists only of role names or job titles."""
-    return all(build_name_key(word) in _role_words().keys() | _DIRECTOR for word in re.split("[/+兼]", text))
+    return all(build_name_key(word) in _build_role_lookup().keys() | _DIRECTOR for word in re.split("[/+兼]", text))
 
 
-def _roles(text: str) -> list[str]:
+def _parse_roles(text: str) -> list[str]:
     words = [word.strip() for word in re.split(r"[、，,；;/／+兼\n]", text) if word.strip()]
-    codes = {word: _role_words().get(build_name_key(word), "") for word in words}
+    codes = {word: _build_role_lookup().get(build_name_key(word), "") for word in words}
     if "secretary" in codes.values():
         codes = {word: code for word, code in codes.items() if build_name_key(word) not in _DIRECTOR}
     found = list(codes.values())
     if not found or not all(found):
         unknown = [_("看不懂“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
-        allowed = _("角色只能写：%(roles)s。") % {"roles": _("、").join(role_names().values())}
+        allowed = _("角色只能写：%(roles)s。") % {"roles": _("、").join(get_role_labels().values())}
         raise Wrong("role", " ".join([*unknown, allowed]))
     if UNIT in found and len(set(found)) > 1:
         raise Wrong("role", _("只有工作人员的登录可以担任角色。"))
@@ -92,7 +92,7 @@ def _roles(text: str) -> list[str]:
 
 
 @dataclass
-class _Person:
+class _Account:
     """An account in the list or the database; `roles` are all it will hold, each with its place's path."""
 
     name: str
@@ -107,24 +107,24 @@ class LoginsImport:
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._community = by, now, community
-        self._atlas = Atlas(doors=False)
+        self._atlas = PlaceIndex(doors=False)
         self._groups = list(Group.objects.filter(ended_on=None).select_related("place"))
-        self._people: dict[str, _Person] = {}
-        self._wanted: list[tuple[_Person, list[str], Place | Group]] = []
+        self._people: dict[str, _Account] = {}
+        self._wanted: list[tuple[_Account, list[str], Place | Group]] = []
         self._closing: dict[int, Login] = {}
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row, and add a note about roles that cover the whole sub-district."""
         logins = Login.objects.exclude(kind=Login.Kind.RESIDENT).select_related("place", "group")
         self._people = {
-            one.username: _Person(one.display_name, one.username, one.group or one.place, set(), one) for one in logins
+            one.username: _Account(one.display_name, one.username, one.group or one.place, set(), one) for one in logins
         }
         held = RoleGrant.objects.current(to_local_date(self._now))
         for username, role, path in held.values_list("login__username", "role", "place__path"):
             if username in self._people:
                 self._people[username].roles.add((role, path))
         self._wanted, self._closing = [], {}
-        plan = walk(sheet, LOGINS, mapped, self._plan_account_row, progress)
+        plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
         wide = Counter(
             get_role_name(role)
             for _who, roles, at in self._wanted
@@ -136,9 +136,9 @@ class LoginsImport:
             plan.notes.append(_("这些角色管全街道，请再看一眼：%(roles)s。") % {"roles": told})
         return plan
 
-    def _plan_account_row(self, row: Row) -> str:
+    def _plan_account_row(self, row: ImportRow) -> str:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), 120)
-        roles: list[str] = row.parse_field("role", [], _roles, row.text("role"))
+        roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
         typed = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
         at = row.parse_field(
             "community", None, self._resolve_unit if UNIT in roles else self._resolve_workplace, row, roles
@@ -147,25 +147,25 @@ class LoginsImport:
             return ""
         who = self._find_existing_account(name, typed, at, ended=bool(row.text(ENDED)))
         # The user needs the permission both at the new workplace and at the account's current one.
-        paths = [_path(at), *([_path(who.home)] if who and who.home else [])]
+        paths = [_get_place_path(at), *([_get_place_path(who.home)] if who and who.home else [])]
         if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": at.title})
         if row.text(ENDED):
             return self._plan_account_disabling(row, who)
         outcome = "changed" if who and who.login else "new"
-        adding = [role for role in roles if role != UNIT and not (who and (role, _path(at)) in who.roles)]
+        adding = [role for role in roles if role != UNIT and not (who and (role, _get_place_path(at)) in who.roles)]
         if who is not None and not adding:
             return "same"
-        who = who or _Person(name, typed or _from_name(name), at, set())
+        who = who or _Account(name, typed or _derive_username(name), at, set())
         if self._people.setdefault(who.username, who) is not who:
             raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
-        who.roles |= {(role, _path(at)) for role in adding}
+        who.roles |= {(role, _get_place_path(at)) for role in adding}
         self._wanted.append((who, adding, at))
-        given = _("、").join(role_names()[role] for role in adding or roles)
+        given = _("、").join(get_role_labels()[role] for role in adding or roles)
         row.note_change(name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": given, "place": at.title})
         return outcome
 
-    def _plan_account_disabling(self, row: Row, who: _Person | None) -> str:
+    def _plan_account_disabling(self, row: ImportRow, who: _Account | None) -> str:
         """Queue an account for disabling; refuse administrators and accounts outside the user's scope."""
         if who is None or who.login is None or not who.login.is_active or who.login.pk in self._closing:
             return "same"
@@ -178,7 +178,7 @@ class LoginsImport:
         self._closing[who.login.pk] = who.login
         return "changed"
 
-    def _find_existing_account(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Person | None:
+    def _find_existing_account(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Account | None:
         """Find an account by username, or else by name and workplace, so that namesakes are never confused."""
         if typed:
             who = self._people.get(typed)
@@ -207,13 +207,13 @@ class LoginsImport:
             if key and key in {one.name_key, build_name_key(one.key), build_name_key(one.name_en)}
         ]
 
-    def _resolve_workplace(self, row: Row, roles: list[str]) -> Place:
+    def _resolve_workplace(self, row: ImportRow, roles: list[str]) -> Place:
         """Resolve a row's community or sub-district, which may be named by its committee or in the unit column."""
         text = row.text("community") or row.text("group")
         streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
         if not text and self._community and not {"office", "steward"} & set(roles):
             return self._community
-        if len(streets) == 1 and (build_name_key(text) in _STREET or not (text or OF_A_COMMUNITY & set(roles))):
+        if len(streets) == 1 and (build_name_key(text) in _STREET or not (text or COMMUNITY_ROLES & set(roles))):
             return streets[0]
         if not text:
             raise Wrong("community", _("请写在哪个社区。"))
@@ -223,7 +223,7 @@ class LoginsImport:
         )
         return found or self._atlas.get_community(text, "community")
 
-    def _resolve_unit(self, row: Row, _roles: list[str]) -> Group:
+    def _resolve_unit(self, row: ImportRow, _roles: list[str]) -> Group:
         found = [one for one in self._find_groups_by_name(row.text("group") or row.text("community")) if one.answers]
         if len(found) > 1 and row.text("group") and row.text("community"):
             here = self._atlas.get_community(row.text("community"), "community")
@@ -232,7 +232,7 @@ class LoginsImport:
             raise Wrong("group", _("请写一家登记过、承接事项的单位；几家同名的，再写上在哪个社区。"))
         return found[0]
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Create and disable the accounts and grant their roles; passwords are printed afterwards."""
         by, now, grants = self._by, self._now, []
         with write_to_register(by=by, now=now):
@@ -247,17 +247,17 @@ class LoginsImport:
                     grants += [actions.grant_role(who.login, role=role, place=at, by=by, now=now) for role in roles]
         journal.track_created(grants)
 
-    def _create_account(self, who: _Person, at: Place | Group) -> Login:
+    def _create_account(self, who: _Account, at: Place | Group) -> Login:
         name, by, now = who.name, self._by, self._now
         if isinstance(at, Group):
             return actions.create_unit_login(username=who.username, display_name=name, group=at, by=by, now=now)
         return actions.create_staff_login(username=who.username, display_name=name, place=at, by=by, now=now)
 
 
-def _path(at: Place | Group) -> str:
+def _get_place_path(at: Place | Group) -> str:
     return at.path if isinstance(at, Place) else at.place_path
 
 
-def _from_name(name: str) -> str:
+def _derive_username(name: str) -> str:
     """Derive a username from a person's name, dropping punctuation such as the dot in 阿依古丽·买买提."""
     return clean_username(re.sub(r"[^\w.\-]", "", name))

@@ -24,9 +24,14 @@ from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.mark_rules import require_allowed_subject
 from mulin.core.people.particulars import clean_unencrypted_text
 from mulin.core.refusals import Refusal
-from mulin.project.imports.further_columns import ColumnFinder, ask_about_words, list_words, tell_unread
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet.field import NOTHING
+from mulin.project.imports.further_columns import (
+    FactColumnFinder,
+    ask_about_unknown_values,
+    list_distinct_values,
+    report_ignored_values,
+)
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet.field import EMPTY_WORDS
 
 MARKS, NEWCOMER = "marks", "newcomer"
 YES, NO = "yes", "no"
@@ -37,7 +42,7 @@ _ENDED = re.compile(r"已?(?:取消|退出|退保|停发|停保|结束|终止|�
 _UNSURE = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
 
 
-class Said(NamedTuple):
+class ImportedMark(NamedTuple):
     """One imported mark of a resident; its kind goes by name, since two communities may each define the same one."""
 
     name: str
@@ -47,26 +52,26 @@ class Said(NamedTuple):
     ends_on: str = ""
 
 
-def load_said(text: str) -> list[Said]:
-    """Deserialise the marks that `read_marks` attached to an import row."""
-    return [Said(*one) for one in json.loads(text or "[]")]
+def load_imported_marks(text: str) -> list[ImportedMark]:
+    """Deserialise the marks that `read_mark_columns` attached to an import row."""
+    return [ImportedMark(*one) for one in json.loads(text or "[]")]
 
 
-def _read_day(text: str) -> date | None:
+def _parse_optional_day(text: str) -> date | None:
     with suppress(Refusal):
         return typed.parse_typed_date(text)
     return None
 
 
-def _read_aside(name: str, text: str) -> Said:
+def _parse_mark_details(name: str, text: str) -> ImportedMark:
     """Parse the bracketed text after a mark: a detail, its dates, or a note that it has ended."""
-    said, details = Said(name, holds=True), []
+    said, details = ImportedMark(name, holds=True), []
     for part in filter(None, map(str.strip, re.split("[;；,，]", text))):
         until = re.fullmatch(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part)
         since = re.fullmatch(r"[自从]?(.+?)(?:起|开始|纳入)", part)
-        if until and (day := _read_day(until[1] or until[2])):
+        if until and (day := _parse_optional_day(until[1] or until[2])):
             said = said._replace(ends_on=day.isoformat())
-        elif since and (day := _read_day(since[1])):
+        elif since and (day := _parse_optional_day(since[1])):
             said = said._replace(starts_on=day.isoformat())
         elif _ENDED.fullmatch(part):
             said = said._replace(holds=False)
@@ -80,86 +85,94 @@ def _read_aside(name: str, text: str) -> Said:
                 details.append(part)
     if said.ends_on and said.ends_on < said.starts_on:
         raise Refusal(text)
-    return said._replace(value=_clean("，".join(details)))
+    return said._replace(value=_clean_mark_value("，".join(details)))
 
 
-def _clean(text: str) -> str:
+def _clean_mark_value(text: str) -> str:
     require_allowed_subject(text)
     return clean_unencrypted_text(text, LONGEST_VALUE)
 
 
-def _name(fact: Fact) -> str:
+def _get_mark_name(fact: Fact) -> str:
     return NEWCOMER if fact.key == NEWCOMER else fact.headings[0]
 
 
-def _read_flag(fact: Fact, text: str) -> Said | None:
+def _parse_mark_flag(fact: Fact, text: str) -> ImportedMark | None:
     """Parse a cell of a mark's own yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
-    name, found = _name(fact), _ASIDE.fullmatch(text)
+    name, found = _get_mark_name(fact), _ASIDE.fullmatch(text)
     if found is None:
         raise Refusal(text)
     if fact.key == "mark.disabled" and "级" in text and _GRADE.fullmatch(text):
-        return Said(name, holds=True, value=text)
+        return ImportedMark(name, holds=True, value=text)
     if _ENDED.fullmatch(text):
-        return Said(name, holds=False)
+        return ImportedMark(name, holds=False)
     holds = fact.parse(found["name"])
-    return None if holds is None else _read_aside(name, found["aside"] or "") if holds else Said(name, holds=False)
+    return (
+        None
+        if holds is None
+        else _parse_mark_details(name, found["aside"] or "")
+        if holds
+        else ImportedMark(name, holds=False)
+    )
 
 
-def _read_item(flags: Sequence[Fact], text: str) -> Said:
+def _parse_mark_item(flags: Sequence[Fact], text: str) -> ImportedMark:
     """Parse one of several marks in a cell, such as 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）."""
     found = _ASIDE.fullmatch(text)
     word = found["name"] if found else ""
     if found and (fact := facts.find_fact_by_heading(word, flags)):
-        return _read_aside(_name(fact), found["aside"] or "")
+        return _parse_mark_details(_get_mark_name(fact), found["aside"] or "")
     if "残" in text and _GRADE.fullmatch(text) and (fact := facts.find_fact_by_heading("残疾", flags)):
-        return Said(_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
+        return ImportedMark(_get_mark_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
     raise Refusal(text)
 
 
-def _read_words(draft: Draft, fact: Fact, flags: Sequence[Fact], column: int) -> dict[str, list[Said]]:
+def _parse_mark_column(
+    draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
+) -> dict[str, list[ImportedMark]]:
     """Map each distinct text of a column to the marks it states."""
-    read, unknown = defaultdict[str, list[Said]](list), dict[str, None]()
+    read, unknown = defaultdict[str, list[ImportedMark]](list), dict[str, None]()
     owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
-    for word in list_words(draft, column):
-        if fact.type is FactType.TEXT and word.lower() in NOTHING | {"否", "0"}:
+    for word in list_distinct_values(draft, column):
+        if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
             continue
         for item in _ITEM.findall(word) if fact.key == "mark" else [word]:
             try:
                 if fact.key == "mark":
-                    read[word].append(_read_item(flags, item.strip()))
+                    read[word].append(_parse_mark_item(flags, item.strip()))
                 elif fact.type is FactType.YES_NO:
-                    read[word] += filter(None, [_read_flag(fact, item)])
+                    read[word] += filter(None, [_parse_mark_flag(fact, item)])
                 elif owner is not fact:
-                    read[word].append(_read_detail(owner, item))
+                    read[word].append(_parse_mark_detail_cell(owner, item))
                 else:
-                    read[word].append(Said(_name(fact), holds=True, value=_clean(item)))
+                    read[word].append(ImportedMark(_get_mark_name(fact), holds=True, value=_clean_mark_value(item)))
             except Refusal:
                 unknown[item.strip()] = None
     if fact.type is not FactType.YES_NO:
-        tell_unread(draft, column, list(unknown))
+        report_ignored_values(draft, column, list(unknown))
         return read
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
-    for word, answer in ask_about_words(draft, column, list(unknown), choices).items():
+    for word, answer in ask_about_unknown_values(draft, column, list(unknown), choices).items():
         detail = ""
         with suppress(Refusal):
-            detail = _clean(word) if answer == YES else ""
-        read[word] = [Said(_name(fact), answer == YES, detail)]
+            detail = _clean_mark_value(word) if answer == YES else ""
+        read[word] = [ImportedMark(_get_mark_name(fact), answer == YES, detail)]
     return read
 
 
-def _read_detail(flag: Fact, text: str) -> Said:
+def _parse_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     """Parse a cell of a mark's detail column, such as a disability grade; it may also hold a plain yes."""
     with suppress(Refusal):
-        if text != "1" and (said := _read_flag(flag, text)):  # 1 is a grade here
+        if text != "1" and (said := _parse_mark_flag(flag, text)):  # 1 is a grade here
             return said
-    return _read_aside(_name(flag), text)
+    return _parse_mark_details(_get_mark_name(flag), text)
 
 
-def _describe(labels: dict[str, str], read: dict[str, list[Said]], text: str) -> str:
-    return _("、").join(describe_said(one, labels[one.name]) for one in read.get(text, ()))
+def _describe_cell_marks(labels: dict[str, str], read: dict[str, list[ImportedMark]], text: str) -> str:
+    return _("、").join(describe_imported_mark(one, labels[one.name]) for one in read.get(text, ()))
 
 
-def describe_said(said: Said, label: str) -> str:
+def describe_imported_mark(said: ImportedMark, label: str) -> str:
     """Describe an imported mark with its label, detail and dates."""
     if not said.holds:
         return _("不是“%(mark)s”") % {"mark": label}
@@ -168,7 +181,7 @@ def describe_said(said: Said, label: str) -> str:
     return " ".join(filter(None, (label, said.value, since, until)))
 
 
-def _join(said: Sequence[Said]) -> Iterator[Said]:
+def _merge_row_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
     """Merge a row's values into one per mark, dropping a mark that one column affirms and another denies."""
     for name in dict.fromkeys(one.name for one in said):
         some = [one for one in said if one.name == name]
@@ -177,22 +190,22 @@ def _join(said: Sequence[Said]) -> Iterator[Said]:
             yield next((one for one in some if one.starts_on or one.ends_on), some[0])._replace(value=value)
 
 
-def read_marks(draft: Draft, finder: ColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
+def read_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
     """Read every column of marks; return the line numbers of newcomers, whom lists note among the marks."""
     wanted = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
     flags = [fact for fact in wanted if fact.type is FactType.YES_NO]
-    labels = {_name(fact): str(fact.label) for fact in wanted}
+    labels = {_get_mark_name(fact): str(fact.label) for fact in wanted}
     columns = {}
     for fact in wanted:
         for column in finder.claim_fact_columns(fact, several=True):
-            read = _read_words(draft, fact, flags, column)
+            read = _parse_mark_column(draft, fact, flags, column)
             if any(read.values()):
                 columns[column] = read
-                draft.add_preview_column(column, str(fact.label), partial(_describe, labels, read))
+                draft.add_preview_column(column, str(fact.label), partial(_describe_cell_marks, labels, read))
     newcomers, contradicting = [], []
     for line in draft.sheet.lines if columns else ():
         found = [one for column, read in columns.items() for one in read.get(line.cells[column].text, ())]
-        said = list(_join(found))
+        said = list(_merge_row_marks(found))
         contradicting += [line.number] * (len(said) < len({one.name for one in found}))
         newcomers += [line.number] * any(one.name == NEWCOMER and one.holds for one in said)
         if marks := [one for one in said if one.name != NEWCOMER]:

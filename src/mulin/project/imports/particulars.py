@@ -26,10 +26,15 @@ from mulin.core.typed.identity_numbers import (
     normalise_identity_number,
     parse_identity_number,
 )
-from mulin.project.imports.further_columns import ColumnFinder, ask_about_words, get_reader, list_words
-from mulin.project.imports.marks import read_marks
-from mulin.project.imports.questions import Draft, Question
-from mulin.project.spreadsheet import Line
+from mulin.project.imports.further_columns import (
+    FactColumnFinder,
+    ask_about_unknown_values,
+    get_lookup_viewer,
+    list_distinct_values,
+)
+from mulin.project.imports.marks import read_mark_columns
+from mulin.project.imports.questions import ImportDraft, ImportQuestion
+from mulin.project.spreadsheet import SheetRow
 
 NUMBER = "identity_number"
 COLUMNS = {key: key for key in ("sex", "relation", "ethnicity", "hukou_address")} | {"hukou": "hukou_kind"}  # by fact
@@ -40,49 +45,49 @@ _LUNAR = re.compile("[农阴]历")
 _HUKOU_ORDER = ("newcomer", "overseas", "separated", "rural", "urban", "local", "")
 
 
-def read_further_facts(draft: Draft) -> None:
+def read_personal_details(draft: ImportDraft) -> None:
     """Read everything a residents' list says beyond name, door, phone number and birth year."""
     if "name" not in draft.mapped:
         return
-    viewer = get_reader(draft.by)
-    finder = ColumnFinder(draft)
+    viewer = get_lookup_viewer(draft.by)
+    finder = FactColumnFinder(draft)
     for fact in facts.get_facts(COLUMNS).values():
         if not fact.verb or viewer.can_somewhere(fact.verb):
             for column in finder.claim_fact_columns(fact, several=fact.key == "hukou"):
-                _read_column(draft, fact, column)
-    for line in read_marks(draft, finder, facts.list_facts(viewer)) if finder.has_more() else ():
+                _read_fact_column(draft, fact, column)
+    for line in read_mark_columns(draft, finder, facts.list_facts(viewer)) if finder.has_more() else ():
         draft.set_text(line, "hukou_kind", HukouKind.NEWCOMER.value)
     if "birth_year" in draft.mapped:
         _read_birth_dates(draft)
     if viewer.can_somewhere(SENSITIVE):
-        _settle_disagreements(draft, _read_numbers(draft))
+        _ask_about_number_conflicts(draft, _read_identity_numbers(draft))
 
 
-def _read_column(draft: Draft, fact: Fact, column: int) -> None:
+def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     values, unknown, name = dict[str, str](), [], COLUMNS[fact.key]
-    for word in list_words(draft, column):
+    for word in list_distinct_values(draft, column):
         try:
             values[word] = "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), 200)
         except Refusal:
             unknown.append(word)
     choices = [(one.code, str(one.label)) for one in fact.choices] if len(fact.choices) <= MOST_CHOICES else []
-    values |= ask_about_words(draft, column, unknown, choices)
+    values |= ask_about_unknown_values(draft, column, unknown, choices)
     for line in draft.sheet.lines:
         if value := values.get(line.cells[column].text):
             earlier = draft.get_row_text(line, name)
             draft.set_text(line.number, name, min(value, earlier, key=_HUKOU_ORDER.index) if earlier else value)
-    draft.add_preview_column(column, str(fact.label), partial(_describe, fact, values))
+    draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
 
 
-def _describe(fact: Fact, values: dict[str, str], text: str) -> str:
+def _describe_fact_cell(fact: Fact, values: dict[str, str], text: str) -> str:
     return fact.describe(values[text]) if values.get(text) else ""
 
 
-def _read_birth_dates(draft: Draft) -> None:
+def _read_birth_dates(draft: ImportDraft) -> None:
     """Read birth dates; of a lunar date or a date without a day, only the year is kept."""
     column, days = draft.mapped["birth_year"], dict[str, date]()
     head = draft.sheet.head[column]
-    for word in list_words(draft, column):
+    for word in list_distinct_values(draft, column):
         with suppress(Refusal):
             days[word] = typed.parse_typed_date(word)
     # A spreadsheet stores 1940年10月 as its first day.
@@ -96,7 +101,7 @@ def _read_birth_dates(draft: Draft) -> None:
             draft.set_text(line.number, "birth_date", day.isoformat())
 
 
-def _read_number(draft: Draft, line: Line) -> str:
+def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
     """Return a row's valid identity number, moving one out of the 编号 column, which is stored unencrypted."""
     if len(key := draft.get_row_text(line, "source_key")) >= LENGTH:
         with suppress(Refusal):
@@ -116,14 +121,14 @@ def _read_number(draft: Draft, line: Line) -> str:
     return parse_identity_number(text)
 
 
-def _read_numbers(draft: Draft) -> dict[int, str]:
+def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
     """Return the valid identity numbers by line; report masked ones and ask about invalid ones."""
     numbers, masked, wrong = dict[int, str](), [], dict[int, str]()
     if not {"id_card", "source_key"} & draft.mapped.keys():
         return numbers
     for line in draft.sheet.lines:
         with catch_refusal() as tried:
-            if number := _read_number(draft, line):
+            if number := _read_row_identity_number(draft, line):
                 numbers[line.number] = number
                 draft.set_text(line.number, NUMBER, number)
         if tried.refusal and is_masked_identity_number(draft.get_row_text(line, "id_card")):
@@ -136,20 +141,20 @@ def _read_numbers(draft: Draft) -> dict[int, str]:
         said = _("%(n)s 行的身份证号有几位被遮住了（第一处在第 %(line)s 行），不存；已经登记的号码不变。")
         draft.add_note(said % {"n": len(masked), "line": masked[0]})
     if wrong:
-        _ask_about_wrong(draft, wrong)
+        _ask_about_invalid_numbers(draft, wrong)
     return numbers
 
 
-def _ask_about_wrong(draft: Draft, wrong: dict[int, str]) -> None:
+def _ask_about_invalid_numbers(draft: ImportDraft, wrong: dict[int, str]) -> None:
     said = _("%(n)s 行的身份证号不能登记。第一处在第 %(line)s 行：%(why)s这些行怎么办？")
     text = said % {"n": len(wrong), "line": min(wrong), "why": wrong[min(wrong)]}
     choices = ((WITHOUT, _("照常导入，不存这些号码")), (BACK, _("退回这些行，改好再导入")))
-    if draft.ask_question(Question("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
+    if draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
         for at, why in wrong.items():
             draft.reject_row(at, "id_card", why)
 
 
-def _settle_disagreements(draft: Draft, numbers: dict[int, str]) -> None:
+def _ask_about_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
     """Ask about rows whose birth date or sex contradicts their identity number; another year is always refused."""
     differing = {}
     for line in draft.sheet.lines:
@@ -165,7 +170,7 @@ def _settle_disagreements(draft: Draft, numbers: dict[int, str]) -> None:
     said = _("%(n)s 行的出生日期或性别和身份证号里的不一样（第一处在第 %(line)s 行）。以哪个为准？")
     choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单写的为准")), (BACK, _("退回这些行，改好再导入")))
     text = said % {"n": len(differing), "line": min(differing)}
-    answer = draft.ask_question(Question("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
+    answer = draft.ask_question(ImportQuestion("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
     for at, given in differing.items():
         if answer == BACK:
             draft.reject_row(at, "birth_year", _("出生日期或性别和身份证号里的不一样。"))

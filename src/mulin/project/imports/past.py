@@ -36,21 +36,21 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
-from mulin.project.checklist.progress import is_setting_up, manages_street
+from mulin.project.checklist.progress import is_setup_in_progress, may_manage_street
 from mulin.project.imports import kept, staging, undoing, workbooks
-from mulin.project.imports.background import UNDO
-from mulin.project.imports.lists import KINDS
+from mulin.project.imports.background import UNDO_JOB
+from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import
-from mulin.project.imports.plan import Problem
+from mulin.project.imports.plan import RowProblem
 
 TITLE = gettext_lazy("导入记录")
-ROWS, MANY = 50, 500
+PAGE_SIZE, MAX_INLINE_UNDO_ROWS = 50, 500
 COLUMNS = (
     Column(
         gettext_lazy("文件"),
-        lambda row: Cell(row.name or KINDS[row.kind].title, reverse("imports:one", args=[row.uuid])),
+        lambda row: Cell(row.name or IMPORT_TYPES[row.kind].title, reverse("imports:one", args=[row.uuid])),
     ),
-    Column(gettext_lazy("类别"), lambda row: KINDS[row.kind].title),
+    Column(gettext_lazy("类别"), lambda row: IMPORT_TYPES[row.kind].title),
     Column(gettext_lazy("导入时间"), "at", sort="at"),
     Column(gettext_lazy("经办人"), "importer"),
     Column(gettext_lazy("新增行"), "new", sort="new", numeric=True),
@@ -62,10 +62,10 @@ COLUMNS = (
 
 
 @declare_page_access(signed_in=True)
-def past(request: Request) -> HttpResponse:
+def list_past_imports(request: Request) -> HttpResponse:
     """List the imports that the user may see, newest first."""
     viewer = request.viewer
-    kinds = [kind for kind in KINDS.values() if viewer.can_somewhere(kind.verb)]
+    kinds = [kind for kind in IMPORT_TYPES.values() if viewer.can_somewhere(kind.verb)]
     if not kinds:
         raise Http404
     listing = Listing(
@@ -78,7 +78,7 @@ def past(request: Request) -> HttpResponse:
             DateFilter(_("导入日期"), "at__date"),
         ],
         columns=COLUMNS,
-        prepare=_name_importers,
+        prepare=_attach_importer_names,
         export=Export(NOBODY),
         empty=_("还没有导入过名单"),
     )
@@ -86,29 +86,29 @@ def past(request: Request) -> HttpResponse:
     return serve_list(request, listing, "imports/past.html", {"kinds": offered})
 
 
-def _name_importers(rows: list[Import]) -> list[Import]:
+def _attach_importer_names(rows: list[Import]) -> list[Import]:
     called = get_public_actor_names(row.by for row in rows)
     for row in rows:
         vars(row)["importer"] = called.get(row.by, "")
     return rows
 
 
-def _build_context(source: Import, request: Request) -> dict[str, Any]:
+def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
     viewer, now = request.viewer, timezone.now()
-    problems = _returned(source, viewer)
+    problems = _list_rejected_row_problems(source, viewer)
     called = get_public_actor_names([source.by, source.undone_by])
     return {
         "import": source,
-        "kind": KINDS[source.kind],
+        "kind": IMPORT_TYPES[source.kind],
         "who": called.get(source.by, ""),
         "undone_by": called.get(source.undone_by, ""),
         "problems": problems,
-        "page": Paginator(problems, ROWS).get_page(request.GET.get("page")),
+        "page": Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page")),
         "undoable": _is_undoable(source),
-        "workbook": source.sheet and workbooks.find_waiting(source.sha256, by=viewer, now=now),
-        "is_setting_up": manages_street(viewer) and is_setting_up(),
-        "days": kept.days(now),
-        "stays": list(undoing.stays(source)) if source.state == Import.State.PARTLY else [],
+        "workbook": source.sheet and workbooks.find_unfinished_workbook(source.sha256, by=viewer, now=now),
+        "is_setting_up": may_manage_street(viewer) and is_setup_in_progress(),
+        "days": kept.get_undo_period_days(now),
+        "stays": list(undoing.list_unreverted_rows(source)) if source.state == Import.State.PARTLY else [],
     }
 
 
@@ -118,20 +118,20 @@ def _is_undoable(source: Import) -> bool:
 
 
 @declare_page_access(signed_in=True, post=True)
-def one(request: Request, uuid: UUID) -> HttpResponse:
+def show_import(request: Request, uuid: UUID) -> HttpResponse:
     """Show one import: its counts, its rejected rows, and anything that an undo could not reverse."""
     source = gate.get_visible_or_404(Import.objects.all(), request.viewer, "read", uuid=uuid)
     record = Record(
-        title=source.name or KINDS[source.kind].title,
+        title=source.name or IMPORT_TYPES[source.kind].title,
         url=request.path,
         parent=Link(TITLE, reverse("imports:past")),
         template="imports/one.html",
         facts="imports/facts.html",
-        context=partial(_build_context, source, request),
+        context=partial(_build_import_context, source, request),
     )
     action = Action(
         _("撤销这次导入"),
-        lambda _form: _undo_import(source, request.viewer),
+        lambda _form: _undo_now_or_in_background(source, request.viewer),
         offered=_is_undoable(source),
         intro="imports/undo.html",
         note=_("撤销以后还想要，得把文件重新导入一遍。"),
@@ -142,30 +142,30 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, {"undo": action}, links=[again])
 
 
-def _returned(source: Import, viewer: Viewer) -> list[Problem]:
+def _list_rejected_row_problems(source: Import, viewer: Viewer) -> list[RowProblem]:
     """Return an import's problems, to its uploader only and while the uploaded file is still kept."""
-    if source.upload is None or staging.find(source.upload, owner=viewer.ref, now=timezone.now()) is None:
+    if source.upload is None or staging.find_staged_upload(source.upload, owner=viewer.ref, now=timezone.now()) is None:
         return []
-    return staging.problems_of(str(source.upload))
+    return staging.load_upload_problems(str(source.upload))
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
-def undo(request: Request, uuid: UUID) -> HttpResponse:
+def submit_import_undo(request: Request, uuid: UUID) -> HttpResponse:
     """Undo everything an import did, except rows that later data depends on."""
     source = gate.get_visible_or_404(Import.objects.all(), request.viewer, "read", uuid=uuid)
     with refusal_as_message(request):
-        return redirect(_undo_import(source, request.viewer))
+        return redirect(_undo_now_or_in_background(source, request.viewer))
     return redirect("imports:one", uuid)
 
 
-def _undo_import(source: Import, by: Viewer) -> str:
+def _undo_now_or_in_background(source: Import, by: Viewer) -> str:
     """Undo a small import now and a large one as a job; return the URL that shows the outcome."""
     now = timezone.now()
-    if source.new + source.changed > MANY:
+    if source.new + source.changed > MAX_INLINE_UNDO_ROWS:
         with transaction.atomic():
-            if undoing.begin(source, by=by, now=now):
-                job = jobs.enqueue_job(UNDO, by=by, now=now, facts={"import": str(source.uuid)})
+            if undoing.begin_import_undo(source, by=by, now=now):
+                job = jobs.enqueue_job(UNDO_JOB, by=by, now=now, facts={"import": str(source.uuid)})
                 return reverse("jobs:progress", args=[job.uuid])
     else:
-        undoing.undo(source, by=by, now=now)
+        undoing.undo_whole_import(source, by=by, now=now)
     return reverse("imports:one", args=[source.uuid])

@@ -15,7 +15,8 @@ from mulin.core import typed
 from mulin.core.gate import Viewer
 from mulin.core.people import matching
 from mulin.core.people import phone as phones
-from mulin.core.people.actions import ImportedPerson, bulk_register_people, record_departure
+from mulin.core.people.actions import ImportedPerson as Listed
+from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.listed_facts import save_imported_facts
 from mulin.core.people.matching import MatchDoubt, PersonInRow, RegisteredPerson, is_row_number
 from mulin.core.people.models import Mark, Person
@@ -25,29 +26,33 @@ from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.imports.atlas import Home
-from mulin.project.imports.by_number import find_meant
-from mulin.project.imports.further_facts import FurtherFacts, News, assign_news
-from mulin.project.imports.grids import ListedGrids
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
-from mulin.project.imports.residents import Residents
-from mulin.project.imports.state_words import says_died
+from mulin.project.imports.atlas import ResolvedHome
+from mulin.project.imports.by_number import match_resident_by_number
+from mulin.project.imports.further_facts import DetailChanges, StoredDetails, assign_numbers_and_marks
+from mulin.project.imports.grids import GridAssignments
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.project.imports.residents import ResidentIndex
+from mulin.project.imports.state_words import is_death_remark
 from mulin.project.imports.states import ENDED, ENDED_ON, ENDED_WORDS
-from mulin.project.imports.who import Reader, Someone
+from mulin.project.imports.who import ImportedPerson, PersonRowParser
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import PEOPLE, Mapped
 
-AT_ONCE = 2000  # rows written at a time: each needs much memory until it is stored
-NO_NEWS = News()
+WRITE_BATCH_SIZE = 2000  # rows written at a time: each needs much memory until it is stored
+NO_CHANGES = DetailChanges()
 
 
-def remarks(sheet: Sheet, mapped: Mapped) -> list[str]:
+def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     """List warnings about a whole residents' list, to show before it is imported."""
-    return [*_hidden_phones(sheet, mapped), *_missing_doors(sheet, mapped), *_decimal_doors(sheet, mapped)]
+    return [
+        *_warn_of_masked_phones(sheet, mapped),
+        *_warn_of_missing_doors(sheet, mapped),
+        *_warn_of_decimal_doors(sheet, mapped),
+    ]
 
 
-def _decimal_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
+def _warn_of_decimal_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that door 3.10 may have become 3.1, unless a trailing zero shows that the column was kept as text."""
     doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines} if "door" in mapped else {}
     decimal = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
@@ -60,7 +65,7 @@ def _decimal_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
     return [said % {"line": min(decimal), "door": decimal[min(decimal)]}]
 
 
-def _missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
+def _warn_of_missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that empty doors are not filled from the row above; merged cells become empty in a CSV file."""
     columns = [mapped[code] for code in ("building", "door") if code in mapped]
     lines = [line.number for line in sheet.lines if not any(line.cells[column].text for column in columns)]
@@ -74,7 +79,7 @@ def _missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
     return [said % {"n": len(lines), "line": lines[0]}]
 
 
-def _hidden_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
+def _warn_of_masked_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that masked phone numbers are ignored, so new residents will have none."""
     if "phone" not in mapped:
         return []
@@ -90,7 +95,7 @@ def _hidden_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Leaving:
+class _Departure:
     """A resident's departure or death; without a stated date, `day` is the day of the import."""
 
     day: date
@@ -99,14 +104,14 @@ class _Leaving:
 
 
 @dataclass(frozen=True, slots=True)
-class _Row:
+class _PendingResident:
     """A resident to be written, with the future home; values that the list omits stay unchanged."""
 
-    said: Someone
-    home: Home
+    said: ImportedPerson
+    home: ResolvedHome
     known: RegisteredPerson | None = None
-    leaving: _Leaving | None = None
-    news: News = NO_NEWS
+    leaving: _Departure | None = None
+    news: DetailChanges = NO_CHANGES
 
 
 class PeopleImport:
@@ -114,34 +119,36 @@ class PeopleImport:
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now = by, now
-        self._reader = Reader(by=by, now=now, community=community, verb="people.edit")
-        self._rows: list[_Row] = []
-        self._leaving: dict[int, _Leaving] = {}
+        self._reader = PersonRowParser(by=by, now=now, community=community, verb="people.edit")
+        self._rows: list[_PendingResident] = []
+        self._leaving: dict[int, _Departure] = {}
         self._taken: set[int] = set()
         self._undated = 0  # rows that say somebody is gone, but not since when
         self._others: matching.ImportedListIndex | None = None
         self._foreign_numbers: set[str] = set()
-        self._grids = ListedGrids()
+        self._grids = GridAssignments()
 
     def survey(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
         self._others = self._reader.scan_whole_list(sheet, mapped)
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._taken, self._leaving, self._undated = [], set(), {}, 0
         if self._others is None:
             self.survey(sheet, mapped)
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
-        further = FurtherFacts(sheet, by=self._by, now=self._now)
+        further = StoredDetails(sheet, by=self._by, now=self._now)
         numbered = {key for keys in further.holders.values() for key in keys}
-        residents = Residents(self._others or matching.EMPTY_LIST_INDEX, numbered)
+        residents = ResidentIndex(self._others or matching.EMPTY_LIST_INDEX, numbered)
         if not further.is_empty:
             names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
             further.load_people(numbered.union(residents.find_ids_by_name(names)))
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
-        self._grids, take = ListedGrids(), partial(self._plan_resident_row, residents, further)
-        plan = walk(sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress)
+        self._grids, take = GridAssignments(), partial(self._plan_resident_row, residents, further)
+        plan = validate_import_rows(
+            sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress
+        )
         further.log_sensitive_access()
         if self._undated:
             said = _("%(n)s 行没有写哪天迁出或去世，日期记为不详。知道日子以后，请在居民档案里更正。")
@@ -150,13 +157,13 @@ class PeopleImport:
             plan.notes.append(_("标签“%(name)s”是别的社区自设的，没有启用它的社区不存这一项。") % {"name": name})
         return plan
 
-    def _read_row_person(self, row: Row) -> Someone | None:
+    def _read_row_person(self, row: ImportRow) -> ImportedPerson | None:
         someone = self._reader.parse_person(row)
         if someone and self._foreign_numbers and someone.said.number in self._foreign_numbers:
             return replace(someone, number="")
         return someone
 
-    def _plan_resident_row(self, residents: Residents, further: FurtherFacts, row: Row) -> str:
+    def _plan_resident_row(self, residents: ResidentIndex, further: StoredDetails, row: ImportRow) -> str:
         someone = self._read_row_person(row)
         if someone is None:
             return ""
@@ -168,7 +175,7 @@ class PeopleImport:
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
         leaving = self._read_departure(row)
         further.require_unique_number(row)
-        answer = find_meant(residents, further, row, said, gone=leaving is not None)
+        answer = match_resident_by_number(residents, further, row, said, gone=leaving is not None)
         if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
             answer = matching.MatchResult()
         known = answer.person
@@ -178,7 +185,7 @@ class PeopleImport:
             raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))
         if answer.ask:
             raise Wrong("name", residents.format_match_question(answer, someone.name, self._reader))
-        _check_entrance(someone.home, residents)
+        _require_unambiguous_entrance(someone.home, residents)
         is_exacter = known is not None and known.path.startswith(someone.home.path)
         self._grids.check(
             row, someone.name, known.path if known and is_exacter else someone.home.path, gone=bool(leaving)
@@ -189,7 +196,7 @@ class PeopleImport:
             news = further.compute_detail_changes(row, mark, someone.name, someone.home.path)
             self._taken.add(mark)
             residents.add_resident(RegisteredPerson(mark, *said[:5]))
-            self._rows.append(_Row(someone, someone.home, leaving=leaving, news=news))
+            self._rows.append(_PendingResident(someone, someone.home, leaving=leaving, news=news))
             return "new"
         if not self._reader.may_edit_at(known.path):
             elsewhere = _(
@@ -201,21 +208,21 @@ class PeopleImport:
             return self._plan_departure(row, residents.get_surviving_record(known), someone.name, leaving)
         return self._plan_resident_update(residents, further, row, someone, known)
 
-    def _read_departure(self, row: Row) -> _Leaving | None:
+    def _read_departure(self, row: ImportRow) -> _Departure | None:
         """Read whether and when a row says that the resident left or died."""
         if not row.text(ENDED):
             return None
-        today, died = to_local_date(self._now), says_died(row.text(ENDED_WORDS))
+        today, died = to_local_date(self._now), is_death_remark(row.text(ENDED_WORDS))
         try:
             day = typed.parse_typed_date(row.text(ENDED_ON))
         except Refusal:
             self._undated += 1
-            return _Leaving(today, day_unknown=True, died=died)
+            return _Departure(today, day_unknown=True, died=died)
         if not date(1900, 1, 1) <= day <= today:
             raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
-        return _Leaving(day, day_unknown=False, died=died)
+        return _Departure(day, day_unknown=False, died=died)
 
-    def _plan_departure(self, row: Row, known: RegisteredPerson, name: str, leaving: _Leaving) -> str:
+    def _plan_departure(self, row: ImportRow, known: RegisteredPerson, name: str, leaving: _Departure) -> str:
         """Queue a registered resident's departure, changing nothing else in the record."""
         if known.left:
             return "same"
@@ -225,29 +232,36 @@ class PeopleImport:
         return "changed"
 
     def _plan_resident_update(
-        self, residents: Residents, further: FurtherFacts, row: Row, someone: Someone, known: RegisteredPerson
+        self,
+        residents: ResidentIndex,
+        further: StoredDetails,
+        row: ImportRow,
+        someone: ImportedPerson,
+        known: RegisteredPerson,
     ) -> str:
         said = someone.said
         home, record = someone.home, residents.get_surviving_record(known)
         if known.path.startswith(home.path):  # no news, or less exact than what is known
-            home = Home(self._reader.atlas.by_path[record.path])
+            home = ResolvedHome(self._reader.atlas.by_path[record.path])
         news = further.compute_detail_changes(row, record.pk, someone.name, home.path)
-        if _same(said, home, record) or (record != known and _same(said, someone.home, known)):
+        if _is_resident_unchanged(said, home, record) or (
+            record != known and _is_resident_unchanged(said, someone.home, known)
+        ):
             if not news:
                 return "same"
             self._reader.require_edit_at(record.path)
             # The row may have found her by a merged record, whose door and telephone must not replace hers.
-            home = Home(self._reader.atlas.by_path[record.path])
-            self._rows.append(_Row(Someone("", home), home, record, news=news))
+            home = ResolvedHome(self._reader.atlas.by_path[record.path])
+            self._rows.append(_PendingResident(ImportedPerson("", home), home, record, news=news))
             return "changed"
         self._reader.require_edit_at(record.path)  # she may have a second home here
         known = record
         self._note_resident_changes(row, someone, home, known, residents.get_display_name(known))
-        self._rows.append(_Row(someone, home, known, news=news))
+        self._rows.append(_PendingResident(someone, home, known, news=news))
         return "changed"
 
     def _note_resident_changes(
-        self, row: Row, someone: Someone, home: Home, known: RegisteredPerson, name: str
+        self, row: ImportRow, someone: ImportedPerson, home: ResolvedHome, known: RegisteredPerson, name: str
     ) -> None:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
         labels, who = {one.code: one.label for one in PEOPLE}, someone.name
@@ -260,7 +274,7 @@ class PeopleImport:
             row.note_change(who, labels["phone"], phones.mask_phone(known.phone), someone.phone)
         row.note_change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated residents, all or none."""
         with transaction.atomic(savepoint=False):
             journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
@@ -272,24 +286,24 @@ class PeopleImport:
             if planned := self._reader.atlas.list_planned_places(row.home for row in self._rows):
                 bulk_create_places(rows=planned, by=self._by, now=self._now)
                 journal.track_created(planned)
-            for start in range(0, len(self._rows), AT_ONCE):
-                some = self._rows[start : start + AT_ONCE]
+            for start in range(0, len(self._rows), WRITE_BATCH_SIZE):
+                some = self._rows[start : start + WRITE_BATCH_SIZE]
                 wanted = [(row.home.place, row.home.door) for row in some if row.home.door is not None]
                 doors = bulk_create_doors(wanted=wanted, by=self._by, now=self._now)
                 journal.track_created(doors.values())
-                listed = [_listed(row, doors) for row in some]
+                listed = [_build_registration_row(row, doors) for row in some]
                 new = bulk_register_people(listed=listed, by=self._by, now=self._now)
                 journal.track_created(new)
                 keys = (person.pk for person in new)
                 news = [(row.known.pk if row.known else next(keys), row.news) for row in some]
-                numbers, marks = assign_news(news)
+                numbers, marks = assign_numbers_and_marks(news)
                 if numbers or marks:
                     journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
                     journal.track_created(save_imported_facts(numbers=numbers, marks=marks, by=self._by, now=self._now))
             self._grids.write(journal, by=self._by)
 
 
-def _check_entrance(home: Home, residents: Residents) -> None:
+def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
     """Refuse 3-2-201 as the registered 3-201 if that flat has residents and none of them is in the list."""
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
         said = _(
@@ -298,8 +312,8 @@ def _check_entrance(home: Home, residents: Residents) -> None:
         raise Wrong("door", said % {"door": home.place.title})
 
 
-def _listed(row: _Row, doors: dict[str, Place]) -> ImportedPerson:
-    return ImportedPerson(
+def _build_registration_row(row: _PendingResident, doors: dict[str, Place]) -> Listed:
+    return Listed(
         name=row.said.name if row.known is None or row.known.name != row.said.said.name else "",
         place=doors[row.home.path] if row.home.door is not None else row.home.place,
         phone=row.said.phone,
@@ -313,7 +327,7 @@ def _listed(row: _Row, doors: dict[str, Place]) -> ImportedPerson:
     )
 
 
-def _same(said: PersonInRow, home: Home, known: RegisteredPerson) -> bool:
+def _is_resident_unchanged(said: PersonInRow, home: ResolvedHome, known: RegisteredPerson) -> bool:
     """Return whether a row adds nothing to a resident's record; a mere row number does not count."""
     number = "" if is_row_number(said.number) else said.number
     told = (said.year or known.year, said.phone or known.phone, number or known.number)

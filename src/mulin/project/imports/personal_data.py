@@ -20,78 +20,90 @@ from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory
 from mulin.core.storage import StorageUnavailable
 from mulin.project.imports import staging
-from mulin.project.imports.staging import Staged
-from mulin.project.spreadsheet import BadTable, texts
+from mulin.project.imports.staging import StagedUpload
+from mulin.project.spreadsheet import BadTable, extract_all_cell_texts
 
 DROP_EARLIER = "imports.drop_earlier"
 
 
-def staged_lists() -> Iterator[Staged]:
+def list_pending_uploads() -> Iterator[StagedUpload]:
     """List all stored uploads, oldest first."""
-    found = filter(None, staging.load_all().values())
+    found = filter(None, staging.load_all_uploads().values())
     return iter(sorted(found, key=lambda staged: (staged.at, staged.uuid)))
 
 
-def _is_in(person: Person, staged: Staged) -> bool:
+def _is_person_in_upload(person: Person, staged: StagedUpload) -> bool:
     """Return whether any cell of an upload is the person's name or phone number."""
     name, number = build_name_key(person.name), extract_phone_digits(person.phone)
     try:
         return any(
             build_name_key(text) == name or (bool(number) and extract_phone_digits(text) == number)
-            for text in texts(staged.data)
+            for text in extract_all_cell_texts(staged.data)
         )
     except (BadTable, OSError):
         return False
 
 
-def _lines(person: Person) -> Iterator[PersonalDataRow]:
-    for staged in staged_lists():
-        if _is_in(person, staged):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for staged in list_pending_uploads():
+        if _is_person_in_upload(person, staged):
             at = datetime.fromisoformat(staged.at)
             yield PersonalDataRow(at, _("等着导入的名单里有本人"), staged.name or staged.kind, _("导入"))
 
 
-def _fates(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     try:
-        listed = any(_is_in(person, staged) for staged in staged_lists())
+        listed = any(_is_person_in_upload(person, staged) for staged in list_pending_uploads())
     except StorageUnavailable:
         listed = True  # every upload will go, see `_forget`
     yield ErasureOutcome(rows=listed)
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Delete every upload that names the person; the uploader has the file and is told to remove them from it."""
     try:
-        gone = [staged for staged in staged_lists() if _is_in(person, staged)]
+        gone = [staged for staged in list_pending_uploads() if _is_person_in_upload(person, staged)]
         for staged in gone:
-            staging.drop(staged.uuid)
-        staging.drop_strays(before=now)  # nobody can ask for them any more, and she may stand in one
+            staging.delete_staged_upload(staged.uuid)
+        staging.delete_orphaned_upload_files(before=now)  # nobody can ask for them any more, and she may stand in one
     except StorageUnavailable:  # her name will be gone when the store is back, so all earlier uploads go then
         jobs.enqueue_job(DROP_EARLIER, by=SYSTEM, now=now)
         return ErasureResult(0)
     return ErasureResult(len(gone))
 
 
-def _drop_earlier(work: JobRun) -> None:
+def _run_drop_uploads_job(work: JobRun) -> None:
     with work.held():
-        _drop([row for row in staged_lists() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now())
-        staging.drop_strays(before=work.job.asked_at)
+        _delete_uploads(
+            [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now()
+        )
+        staging.delete_orphaned_upload_files(before=work.job.asked_at)
 
 
-def _due(now: datetime, days: int) -> Sequence[Staged]:
-    return [row for row in staged_lists() if datetime.fromisoformat(row.at) < now - timedelta(days=days)]
+def _list_expired_uploads(now: datetime, days: int) -> Sequence[StagedUpload]:
+    return [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) < now - timedelta(days=days)]
 
 
-def _drop(rows: Sequence[Staged], now: datetime) -> int:  # noqa: ARG001
+def _delete_uploads(rows: Sequence[StagedUpload], now: datetime) -> int:  # noqa: ARG001
     for row in rows:
-        staging.drop(row.uuid)
+        staging.delete_staged_upload(row.uuid)
     return len(rows)
 
 
-def register() -> None:
+def register_personal_data() -> None:
     """Register pending uploads as personal data, with their one-day retention and deletion job."""
     title = gettext_lazy("等着导入的名单")
-    personal_data.register("imports", title, lines=_lines, fates=_fates, erase=_forget, covers=[], rank=30)
-    jobs.register(DROP_EARLIER, _drop_earlier, title=gettext_lazy("删除文件"))
+    personal_data.register(
+        "imports",
+        title,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_effects,
+        erase=_erase_uploads_naming_person,
+        covers=[],
+        rank=30,
+    )
+    jobs.register(DROP_EARLIER, _run_drop_uploads_job, title=gettext_lazy("删除文件"))
     source = gettext_lazy("只等一天，等人决定要不要导入")
-    retention.register(RetentionCategory("imports.staged", title, 1, source, _due, _drop, most=1))
+    retention.register(
+        RetentionCategory("imports.staged", title, 1, source, _list_expired_uploads, _delete_uploads, most=1)
+    )

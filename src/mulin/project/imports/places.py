@@ -25,10 +25,10 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.typed import normalize_input, phones
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
-from mulin.project.imports.points import read_point
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.project.imports.points import parse_coordinates
 from mulin.project.imports.row_numbers import find_row_numbers
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import PLACES, Mapped
@@ -43,7 +43,7 @@ _KINDS = {build_name_key(text): kind for kind in Kind for text in (kind.value, s
 }  # fmt: skip
 
 
-def _kind(text: str) -> Kind | None:
+def _parse_place_kind(text: str) -> Kind | None:
     kind = _KINDS.get(build_name_key(text))
     if kind is None:
         labels = _("、").join(str(one.label) for one in Kind)
@@ -80,15 +80,15 @@ class PlacesImport:
         coordinates: str = CoordinateSystem.WGS84,
     ) -> None:
         self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
-        self._atlas = Atlas()
+        self._atlas = PlaceIndex()
         self._new: list[Place] = []
         self._changed: list[tuple[Place, Place]] = []
         self._seen: set[str] = set()
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._new, self._changed, self._seen = [], [], set()
-        return walk(sheet, PLACES, mapped, self._plan_place_row, progress)
+        return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row, progress)
 
     def _find_parent_place(self, kind: Kind, text: str) -> Place | None:
         if text:
@@ -114,11 +114,11 @@ class PlacesImport:
         validate_place_level(parent.kind if parent else None, kind)
         return parent
 
-    def _plan_place_row(self, row: Row) -> str:
+    def _plan_place_row(self, row: ImportRow) -> str:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
-        point = row.parse_field("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
+        point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         lon, lat = point or (None, None)
-        kind, code, parent = row.parse_field("kind", None, _kind, row.text("kind")), "", None
+        kind, code, parent = row.parse_field("kind", None, _parse_place_kind, row.text("kind")), "", None
         if kind is not None:
             code = row.parse_field("code", "", clean_place_code, kind, row.text("code"))
             parent = row.parse_field(
@@ -181,7 +181,7 @@ class PlacesImport:
         self._changed.append((before, row))
         return "changed"
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated places, all or none."""
         with transaction.atomic():
             journal.track_changes(Place, [old.pk for old, _new in self._changed])

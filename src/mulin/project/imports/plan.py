@@ -3,8 +3,8 @@
 An importer takes part like this:
 
 - Its `check` passes each row to a callback. For every value that will change, the callback calls
-  `Row.note_change` with human-readable texts. The preview shows the first twenty changes.
-- The results of `Row.parse_field` are kept in `row.values`; the preview shows them beside the cells
+  `ImportRow.note_change` with human-readable texts. The preview shows the first twenty changes.
+- The results of `ImportRow.parse_field` are kept in `row.values`; the preview shows them beside the cells
   (`readings.py`).
 - Its `write(journal)` tells the journal (`imports/journal.py`) which database rows it is about to change
   and which it has created, so that the import can be undone.
@@ -22,16 +22,16 @@ from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
 from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
-from mulin.project.imports.questions import Question
+from mulin.project.imports.questions import ImportQuestion
 from mulin.project.spreadsheet import BROKEN, Sheet
-from mulin.project.spreadsheet.field import Field
+from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import Mapped
 
 FIRST_CHANGES = FIRST_ROWS = 20
 
 
 @dataclass(frozen=True)
-class Problem:
+class RowProblem:
     """An error in an import file: its line, its column's name and a message."""
 
     line: int
@@ -40,7 +40,7 @@ class Problem:
 
 
 @dataclass(frozen=True)
-class Change:
+class ValueChange:
     """A value that an import will change: the file's line, the subject, the field's name, old and new."""
 
     line: int
@@ -61,14 +61,14 @@ class Wrong(Exception):  # noqa: N818 - named by what it is
 T = TypeVar("T")
 
 
-class Row:
+class ImportRow:
     """One import row during validation: its texts and parsed values by field, its errors and its changes."""
 
     def __init__(self, texts: dict[str, str], line: int = 0) -> None:
         self.texts, self.line = texts, line
         self.values: dict[str, Any] = {}
         self.faults: dict[str, str] = {}
-        self.changes: list[Change] = []
+        self.changes: list[ValueChange] = []
 
     def text(self, code: str) -> str:
         """Return the text of a field's cell, or "" if the list has no such column."""
@@ -78,7 +78,7 @@ class Row:
         """Note for the preview that a value will change; equal values are ignored."""
         if old != new:
             before, after = ("" if one is None else str(one) for one in (old, new))
-            self.changes.append(Change(self.line, who, str(what), before, after))
+            self.changes.append(ValueChange(self.line, who, str(what), before, after))
 
     def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
         """Return `clean(*values)`; if that refuses, record the error on the row and return `otherwise`."""
@@ -98,7 +98,7 @@ class Row:
 
 
 @dataclass(slots=True)
-class Range:
+class ValueRange:
     """The minimum and maximum of a field's numbers or dates, each with its line, and the numbers' total."""
 
     least: Any
@@ -118,7 +118,7 @@ class Range:
 
 
 @dataclass
-class Plan:
+class ImportPlan:
     """The result of validating a whole list: its problems, and what its valid rows would do.
 
     `changes` are the first twenty changed values, and `altered` is their total number. `notes` are
@@ -130,13 +130,13 @@ class Plan:
     new: int = 0
     changed: int = 0
     same: int = 0
-    problems: list[Problem] = field(default_factory=list)
-    changes: list[Change] = field(default_factory=list)
+    problems: list[RowProblem] = field(default_factory=list)
+    changes: list[ValueChange] = field(default_factory=list)
     altered: int = 0
     notes: list[str] = field(default_factory=list)
-    questions: list[Question] = field(default_factory=list)
-    first_rows: list[Row] = field(default_factory=list)
-    ranges: dict[str, Range] = field(default_factory=dict)
+    questions: list[ImportQuestion] = field(default_factory=list)
+    first_rows: list[ImportRow] = field(default_factory=list)
+    ranges: dict[str, ValueRange] = field(default_factory=dict)
 
     @property
     def good(self) -> int:
@@ -147,49 +147,51 @@ class Plan:
         """Count one more row as new, changed or same."""
         setattr(self, outcome, getattr(self, outcome) + 1)
 
-    def extend_ranges(self, row: Row) -> None:
+    def extend_ranges(self, row: ImportRow) -> None:
         """Add a valid row's numbers and dates to the per-field ranges."""
         for code, value in row.values.items():
             if isinstance(value, int | date):
                 if code not in self.ranges:
-                    self.ranges[code] = Range(value, row.line, value, row.line)
+                    self.ranges[code] = ValueRange(value, row.line, value, row.line)
                 self.ranges[code].add_value(value, row.line)
 
-    def add_changes(self, changes: list[Change]) -> None:
+    def add_changes(self, changes: list[ValueChange]) -> None:
         """Count a row's changes, keeping only the first twenty of the list for the preview."""
         self.altered += len(changes)
         self.changes += changes[: max(0, FIRST_CHANGES - len(self.changes))]
 
 
-Progress = Callable[[int, int], None]
-Read = Callable[[Row], str]
+ProgressCallback = Callable[[int, int], None]
+RowHandler = Callable[[ImportRow], str]
 
 
-def missing(fields: tuple[Field, ...], mapped: Mapped) -> list[str]:
+def list_unmapped_required_fields(fields: tuple[ImportField, ...], mapped: Mapped) -> list[str]:
     """List the labels of required fields that have no column."""
     return [str(one.label) for one in fields if one.required and not {one.code, one.unless} & mapped.keys()]
 
 
-def _whole(one: Field, row: Row) -> bool:
+def _is_intact_phone_number(one: ImportField, row: ImportRow) -> bool:
     """Return whether a phone number stored as a number lost no leading zero: a mobile, or without area code."""
     return one.code == "phone" and re.fullmatch(r"1[3-9]\d{9}|[2-9]\d{6,7}", row.text("phone")) is not None
 
 
-def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, progress: Progress | None) -> Plan:
+def validate_import_rows(
+    sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped, take: RowHandler, progress: ProgressCallback | None
+) -> ImportPlan:
     """Pass each row to `take`, which returns "new", "changed" or "same" or records errors; return the plan."""
-    plan = Plan()
+    plan = ImportPlan()
     labels = {one.code: str(one.label) for one in fields}
     order = list(labels)
     present = [one for one in fields if one.code in mapped]
     for line in sheet.lines:
         plan.rows += 1
         cells = {one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in present}
-        row = Row({code: cell.text for code, cell in cells.items()}, line.number)
+        row = ImportRow({code: cell.text for code, cell in cells.items()}, line.number)
         row.texts.update(sheet.texts.get(line.number, ()))
         for one in present:
             if cells[one.code].fault:
                 row.faults[one.code] = cells[one.code].fault
-            elif one.identifier and cells[one.code].number and not _whole(one, row):
+            elif one.identifier and cells[one.code].number and not _is_intact_phone_number(one, row):
                 row.faults[one.code] = _(
                     "这一格在 Excel 里是数字，前面的 0 会丢。请把这一列设成“文本”格式，重新填好再来。"
                 )
@@ -203,7 +205,8 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
             wrong = sorted(row.faults.items(), key=lambda fault: order.index(fault[0]) if fault[0] else -1)
             # Messages may quote a cell, so identity numbers in them are masked.
             plan.problems += [
-                Problem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(what)) for code, what in wrong
+                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(what))
+                for code, what in wrong
             ]
         else:
             plan.count_outcome(outcome)

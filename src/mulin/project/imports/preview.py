@@ -27,116 +27,144 @@ from mulin.core.places.walking import load_walking_map
 from mulin.core.records import idempotency
 from mulin.core.submit import get_form_status_code, refusal_as_message
 from mulin.project.imports import history, memory, returned, staging, workbooks
-from mulin.project.imports.background import KIND
-from mulin.project.imports.forms import MappingForm, QuestionsForm
-from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located, meant
+from mulin.project.imports.background import IMPORT_JOB
+from mulin.project.imports.forms import ColumnMappingForm, QuestionsForm
+from mulin.project.imports.lists import (
+    IMPORT_TYPES,
+    ImportType,
+    import_list,
+    prepare_import_draft,
+    suggest_import_type,
+    with_coordinate_system,
+)
 from mulin.project.imports.models import Import
-from mulin.project.imports.past import one
-from mulin.project.imports.plan import Plan
-from mulin.project.imports.points import first_point, named
-from mulin.project.imports.quantities import quantity_columns
-from mulin.project.imports.questions import Draft, Origin
-from mulin.project.imports.readings import describe_values
-from mulin.project.imports.views import mine
-from mulin.project.spreadsheet import Sheet, WhichSheet, read
-from mulin.project.spreadsheet.fields import Mapped, doubted
+from mulin.project.imports.past import show_import
+from mulin.project.imports.plan import ImportPlan
+from mulin.project.imports.points import detect_coordinate_system, locate_first_point
+from mulin.project.imports.quantities import list_quantity_columns
+from mulin.project.imports.questions import AnswerOrigin, ImportDraft
+from mulin.project.imports.readings import build_parsed_preview
+from mulin.project.imports.views import get_own_upload_or_404
+from mulin.project.spreadsheet import Sheet, WhichSheet, read_spreadsheet
+from mulin.project.spreadsheet.fields import Mapped, find_ambiguous_fields
 
-ROWS = 100
-ADDED_UP = {"assets", "contracts", "stakes", "books"}
-AROUND = 800  # metres shown round a point, so that the other maps' places for it are in the picture too
-QUICK = 500  # rows that are checked and written while one waits; more are brought in in the background
+PAGE_SIZE = 100
+TYPES_WITH_TOTALS = {"assets", "contracts", "stakes", "books"}
+MAP_RADIUS_METRES = 800  # metres shown round a point, so that the other maps' places for it are in the picture too
+MAX_INLINE_ROWS = 500  # rows that are checked and written while one waits; more are brought in in the background
 
 
 @declare_page_access(signed_in=True, post=True)
-def staged(request: Request, uuid: UUID) -> HttpResponse:
+def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     """Preview what an uploaded list would do; a POST imports its valid rows."""
     there = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
     if there is not None:  # pressed twice, or the browser's way back
-        return one(request, there.uuid) if request.method == "GET" else redirect("imports:one", there.uuid)
-    upload, kind = mine(request, uuid)
+        return show_import(request, there.uuid) if request.method == "GET" else redirect("imports:one", there.uuid)
+    upload, kind = get_own_upload_or_404(request, uuid)
     if request.method == "POST" and {"instead", "sheet", "coordinates"} & request.POST.keys():
-        return _said(request, upload)
+        return _update_upload_options(request, upload)
     try:
-        sheet = returned.without_reasons(read(upload.data, sheet=upload.sheet, longest=kind.longest))
+        sheet = returned.strip_reasons_and_examples(
+            read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
+        )
     except WhichSheet as which:
         return _choose_sheets(request, upload, kind, which.names)
-    if kind.points and not upload.coordinates and (told := named(sheet.head) or returned.find_coordinates(sheet)):
-        upload, kind = replace(upload, coordinates=told), located(kind, told)
-        staging.note(upload)
-    return _preview(request, upload, kind, sheet)
+    if (
+        kind.points
+        and not upload.coordinates
+        and (told := detect_coordinate_system(sheet.head) or returned.find_embedded_coordinate_system(sheet))
+    ):
+        upload, kind = replace(upload, coordinates=told), with_coordinate_system(kind, told)
+        staging.save_upload_metadata(upload)
+    return _preview_or_store_sheet(request, upload, kind, sheet)
 
 
-def _choose_sheets(request: Request, upload: staging.Staged, kind: Kind, names: tuple[str, ...]) -> HttpResponse:
+def _choose_sheets(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, names: tuple[str, ...]
+) -> HttpResponse:
     """Offer the sheets of a workbook, or go on to the next sheet when all are being imported."""
-    offers, wanted = workbooks.offer_sheets(names, by=request.viewer, verb=kind.verb), request.POST.get("next_sheet")
+    offers, wanted = (
+        workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb),
+        request.POST.get("next_sheet"),
+    )
     if "all_sheets" in request.POST:
         upload = workbooks.queue_sheets(upload, offers)
         wanted = next(iter(upload.waiting), None)
     if wanted in upload.waiting:
-        return redirect("imports:staged", workbooks.take_sheet(upload, wanted, now=timezone.now()).uuid)
+        return redirect("imports:staged", workbooks.stage_waiting_sheet(upload, wanted, now=timezone.now()).uuid)
     barred = [one.name for one in offers if not one.allowed]
     context = {"upload": upload, "kind": kind, "names": names, "barred": barred, "allowed": len(barred) < len(names)}
     return render(request, "imports/which.html", context)
 
 
-def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet) -> HttpResponse:
+def _preview_or_store_sheet(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
+) -> HttpResponse:
     """Render the parsed list, or store it if the posted form leaves no question open."""
-    last = memory.recall(kind.code, sheet.head, request.viewer).with_returned_columns(sheet)
-    form = _mapping(request, upload, kind, sheet, last)
-    draft = _answer_questions(request, upload, sheet, form, last) if form.is_valid() else None
+    last = memory.load_remembered_choices(kind.code, sheet.head, request.viewer).with_returned_columns(sheet)
+    form = _build_mapping_form(request, upload, kind, sheet, last)
+    draft = _apply_posted_answers(request, upload, sheet, form, last) if form.is_valid() else None
     plan = None
     if draft and request.method == "POST":
-        if _wants_another_look(request, draft):
+        if _needs_preview_again(request, draft):
             return redirect(f"{request.path}?{urlencode(form.as_query())}")
         if not draft.open_questions:
             chosen = last.with_latest_choices(sheet.head, form.mapped(), draft)
-            _keep_choices(upload, sheet, draft)
-            if len(draft.sheet.lines) > QUICK or kind.partly:
-                return _ask(request, upload, form, draft)
-            plan, source = _write(request, upload, kind, draft, chosen)
+            _save_choices_with_upload(upload, sheet, draft)
+            if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+                return _queue_import_job(request, upload, form, draft)
+            plan, source = _store_valid_rows(request, upload, kind, draft, chosen)
             if source is not None:
                 return redirect("imports:one", source.uuid)
     if draft and plan is None:
-        plan = _looked_at(kind, draft)
+        plan = _build_preview_plan(kind, draft)
     context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
-    context |= _shown(request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {})
+    context |= _build_preview_context(
+        request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {}
+    )
     if draft and plan:
         context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
-        context["readings"] = describe_values(kind.code, draft, plan)
-    context["doubts"] = [] if form.chosen else _doubts(kind, sheet, last)
+        context["readings"] = build_parsed_preview(kind.code, draft, plan)
+    context["doubts"] = [] if form.chosen else _list_unresolved_fields(kind, sheet, last)
     if draft and plan and not context["doubts"]:
         awaits_map = context.get("maps") and not upload.coordinates
         context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
     context["remembered"] = not form.chosen and bool(last.columns)
-    context |= _problems(request, plan.problems if plan else staging.problems_of(upload.uuid))
+    context |= _paginate_problems(request, plan.problems if plan else staging.load_upload_problems(upload.uuid))
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
 
 
-def _keep_choices(upload: staging.Staged, sheet: Sheet, draft: Draft) -> None:
+def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
     """Save the answers with the upload, for its rejected rows and its job, whose arguments may hold no free text."""
-    choices = returned.collect_choices(sheet.head, draft, upload.coordinates)
-    quantities = [column for _code, column, _measure in quantity_columns(draft)]
-    staging.note(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
+    choices = returned.collect_choices_to_embed(sheet.head, draft, upload.coordinates)
+    quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
+    staging.save_upload_metadata(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
 
 
-def _said(request: Request, upload: staging.Staged) -> HttpResponse:
+def _update_upload_options(request: Request, upload: staging.StagedUpload) -> HttpResponse:
     """Save the posted sheet, coordinate system or import type with the upload, and redirect to the preview."""
-    kind = KINDS.get(request.POST.get("instead", upload.kind))
+    kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet, asked = request.POST.get("sheet", upload.sheet)[:120], request.POST.get("coordinates", "")
         coordinates = asked if asked in CoordinateSystem else upload.coordinates
         answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
-        staging.note(replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers))
+        staging.save_upload_metadata(
+            replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
+        )
     return redirect("imports:staged", upload.uuid)
 
 
-def _answer_questions(
-    request: Request, upload: staging.Staged, sheet: Sheet, form: MappingForm, last: memory.Memory
-) -> Draft:
+def _apply_posted_answers(
+    request: Request,
+    upload: staging.StagedUpload,
+    sheet: Sheet,
+    form: ColumnMappingForm,
+    last: memory.RememberedChoices,
+) -> ImportDraft:
     """Run the import's questions with the posted answers, saving these with the upload."""
     ask = partial(
-        ask_questions,
-        KINDS[upload.kind],
+        prepare_import_draft,
+        IMPORT_TYPES[upload.kind],
         sheet,
         form.mapped(),
         by=request.viewer,
@@ -153,14 +181,14 @@ def _answer_questions(
         if posted.items() <= given.items():
             return draft
         given = given | posted
-        staging.note(replace(upload, answers=given))
+        staging.save_upload_metadata(replace(upload, answers=given))
         draft = ask(given=given)
 
 
-def _wants_another_look(request: Request, draft: Draft) -> bool:
+def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
     """Return whether to show the preview again, so that only what the user has seen and confirmed is stored."""
     pressed = request.POST.get("do", "")
-    if pressed == "store" and any(one.origin is Origin.DEFAULT for one in draft.asked.values()):
+    if pressed == "store" and any(one.origin is AnswerOrigin.DEFAULT for one in draft.asked.values()):
         messages.warning(request, _("还有问题没有回答，什么都还没有存。"))
     elif pressed == "store" and request.POST.get("shown") != draft.fingerprint:
         messages.warning(request, _("回答改了，什么都还没有存。请看一遍现在读成了什么，再存。"))
@@ -169,61 +197,81 @@ def _wants_another_look(request: Request, draft: Draft) -> bool:
     return True
 
 
-def _mapping(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, last: memory.Memory) -> MappingForm:
+def _build_mapping_form(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet, last: memory.RememberedChoices
+) -> ColumnMappingForm:
     own = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
-        given = MappingForm.build_form_data(kind.fields, last.choose_columns(kind.fields, sheet.head))
-        given["whose"] = workbooks.choose_community(upload, list(own.values_list("code", flat=True)))
-    return MappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
+        given = ColumnMappingForm.build_form_data(kind.fields, last.choose_columns(kind.fields, sheet.head))
+        given["whose"] = workbooks.choose_default_community(upload, list(own.values_list("code", flat=True)))
+    return ColumnMappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
 
 
-def _looked_at(kind: Kind, draft: Draft) -> Plan:
+def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
     """Validate a list for the preview; only the first rows of a long one, unless it has quantities to total."""
     job = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
-    return job.check(draft.sheet if kind.code in ADDED_UP else draft.sheet.slice_rows(0, QUICK), draft.mapped)
+    return job.check(
+        draft.sheet if kind.code in TYPES_WITH_TOTALS else draft.sheet.slice_rows(0, MAX_INLINE_ROWS), draft.mapped
+    )
 
 
-def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, mapped: Mapped) -> dict[str, Any]:
-    other = meant(kind, sheet.head)
+def _build_preview_context(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet, mapped: Mapped
+) -> dict[str, Any]:
+    other = suggest_import_type(kind, sheet.head)
     return {
         "rows": len(sheet.lines),
         "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单里的行数")],
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],
         "key": secrets.token_hex(16),
-        "earlier": history.earlier(upload.data, kind.code, upload.sheet),
-        "workbook": upload.digest and workbooks.find_waiting(upload.digest, by=request.viewer, now=timezone.now()),
+        "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),
+        "workbook": upload.digest
+        and workbooks.find_unfinished_workbook(upload.digest, by=request.viewer, now=timezone.now()),
         "other": other if other and request.viewer.can_somewhere(other.verb) else None,
-        "maps": _maps(request, sheet, mapped) if kind.points else [],
+        "maps": _build_map_previews(request, sheet, mapped) if kind.points else [],
     }
 
 
-def _maps(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
+def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
     """Link to a map of the list's first point under each coordinate system, if a base map is available."""
-    where = first_point(sheet, mapped)
+    where = locate_first_point(sheet, mapped)
     drawn = request.viewer.can_somewhere(MAP_EDIT_PERMISSION) and load_walking_map(timezone.now()) is not None
     return [
-        (source, f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': AROUND, 'points': at})}" if drawn else "")
+        (
+            source,
+            f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': MAP_RADIUS_METRES, 'points': at})}"
+            if drawn
+            else "",
+        )
         for source, at in where.items()
     ]
 
 
-def _doubts(kind: Kind, sheet: Sheet, last: memory.Memory) -> list[tuple[Any, tuple[str, ...]]]:
+def _list_unresolved_fields(
+    kind: ImportType, sheet: Sheet, last: memory.RememberedChoices
+) -> list[tuple[Any, tuple[str, ...]]]:
     """List the fields that several columns could hold and that no remembered choice settles."""
     labels = {one.code: one.label for one in kind.fields}
     return [
-        (labels[code], names) for code, names in doubted(kind.fields, sheet.head).items() if code not in last.columns
+        (labels[code], names)
+        for code, names in find_ambiguous_fields(kind.fields, sheet.head).items()
+        if code not in last.columns
     ]
 
 
-def _problems(request: Request, problems: list[Any]) -> dict[str, Any]:
-    page = Paginator(problems, ROWS).get_page(request.GET.get("page"))
+def _paginate_problems(request: Request, problems: list[Any]) -> dict[str, Any]:
+    page = Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page"))
     return {"problems": problems, "left_out": len({one.line for one in problems}), "page": page}
 
 
-def _write(
-    request: Request, upload: staging.Staged, kind: Kind, draft: Draft, choices: memory.Memory
-) -> tuple[Plan | None, Import | None]:
+def _store_valid_rows(
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    draft: ImportDraft,
+    choices: memory.RememberedChoices,
+) -> tuple[ImportPlan | None, Import | None]:
     """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
     by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"
     with refusal_as_message(request):
@@ -231,7 +279,7 @@ def _write(
             earlier = idempotency.claim_form_token(key, now=now)
             if earlier is not None:
                 return None, Import.objects.get(uuid=earlier)
-            source = history.begin(
+            source = history.create_import_record(
                 kind=kind.code,
                 name=upload.name,
                 sheet=upload.sheet,
@@ -241,7 +289,7 @@ def _write(
                 now=now,
                 memory=choices,
             )
-            plan = bring_in(
+            plan = import_list(
                 kind,
                 draft.sheet,
                 draft.mapped,
@@ -256,26 +304,28 @@ def _write(
                 # again.
                 transaction.set_rollback(True)
                 return plan, None
-            history.finish(source)
+            history.mark_import_done(source)
             idempotency.store_form_token_result(key, str(source.uuid))
         if plan.problems:
-            staging.set_problems(upload.uuid, plan.problems)
+            staging.save_upload_problems(upload.uuid, plan.problems)
         else:
-            staging.drop(upload.uuid)
+            staging.delete_staged_upload(upload.uuid)
         return plan, source
     return None, None
 
 
-def _ask(request: Request, upload: staging.Staged, form: MappingForm, draft: Draft) -> HttpResponse:
+def _queue_import_job(
+    request: Request, upload: staging.StagedUpload, form: ColumnMappingForm, draft: ImportDraft
+) -> HttpResponse:
     """Queue a long list for import in the background; a double submission creates only one job."""
     now, place = timezone.now(), form.community()
     pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
     with transaction.atomic():
         job = jobs.enqueue_job(
-            KIND,
+            IMPORT_JOB,
             by=request.viewer,
             now=now,
-            key=f"{KIND}:{upload.uuid}:{pressed}",
+            key=f"{IMPORT_JOB}:{upload.uuid}:{pressed}",
             facts={
                 "upload": upload.uuid,
                 "list": upload.kind,

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import wording
 from mulin.core import costs, typed
-from mulin.project.imports.questions import Draft
+from mulin.project.imports.questions import ImportDraft
 
 WAN, YI = 10**4 * 100, 10**8 * 100  # fen
 
@@ -24,7 +24,7 @@ class Measure(NamedTuple):
     units: tuple[str, ...] = ()
 
 
-def show_sum(fen: int) -> str:
+def format_money_with_scale(fen: int) -> str:
     """Format fen as yuan, adding 万 or 亿 for large sums so that nobody has to count zeros."""
     exact = _("%(n)s 元") % {"n": costs.format_hundredths(fen)}
     if fen < 10 * WAN or get_language() == "en":
@@ -34,17 +34,20 @@ def show_sum(fen: int) -> str:
     return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{costs.format_hundredths(rounded)} {unit}）"
 
 
-def in_unit(text: str, unit: str) -> str:
+def append_column_unit(text: str, unit: str) -> str:
     """Append the column's unit to a bare figure; return any other text unchanged."""
     return f"{text}{unit}" if text[-1:].isdecimal() else text
 
 
-def _counted(name: str, show: Callable[[int], str], *words: str) -> Measure:
-    return Measure(name, lambda text, unit: typed.parse_counted_quantity(in_unit(text, unit), *words), show)
+def _build_count_measure(name: str, show: Callable[[int], str], *words: str) -> Measure:
+    return Measure(name, lambda text, unit: typed.parse_counted_quantity(append_column_unit(text, unit), *words), show)
 
 
 MONEY = Measure(
-    "money", lambda text, unit: typed.parse_money(text.partition("/")[0], unit), show_sum, tuple(typed.MONEY_UNITS)
+    "money",
+    lambda text, unit: typed.parse_money(text.partition("/")[0], unit),
+    format_money_with_scale,
+    tuple(typed.MONEY_UNITS),
 )
 AREA = Measure("area", typed.parse_area, lambda area: wording.format_area(area) or "0", tuple(typed.AREA_UNITS))
 MEASURES = {
@@ -52,17 +55,17 @@ MEASURES = {
     "yearly": MONEY,
     "arrears": MONEY,
     "area": AREA,
-    "shares": _counted("shares", wording.format_shares, "股", "份"),
-    "count": _counted("copies", costs.format_hundredths, "册", "本"),
-    "capacity": _counted("households", costs.format_hundredths, "户"),
+    "shares": _build_count_measure("shares", wording.format_shares, "股", "份"),
+    "count": _build_count_measure("copies", costs.format_hundredths, "册", "本"),
+    "capacity": _build_count_measure("households", costs.format_hundredths, "户"),
 }
 
 
-def quantity_columns(draft: Draft) -> Iterator[tuple[str, int, Measure]]:
+def list_quantity_columns(draft: ImportDraft) -> Iterator[tuple[str, int, Measure]]:
     """Yield the field code, column index and measure of each quantity in a list."""
     return ((code, column, MEASURES[code]) for code, column in list(draft.mapped.items()) if code in MEASURES)
 
 
-def unit_code(code: str) -> str:
+def format_unit_key(code: str) -> str:
     """Return the key under which a row stores the unit of a field's bare figure."""
     return f"{code}_unit"

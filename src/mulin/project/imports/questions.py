@@ -1,6 +1,6 @@
 """Questions that an import asks where it would otherwise have to guess.
 
-An import type names its steps in its `steps` attribute (`lists.py`). Each step gets the `Draft` of the whole
+An import type names its steps in its `steps` attribute (`lists.py`). Each step gets the `ImportDraft` of the whole
 list before any row is validated, asks what it needs to know, and applies the answers::
 
     def ask_about_withdrawn(draft: ImportDraft) -> None:
@@ -38,17 +38,17 @@ from typing import TYPE_CHECKING, NamedTuple
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
     from mulin.core.places.models import Place
-    from mulin.project.spreadsheet import Line, Sheet
-    from mulin.project.spreadsheet.field import Field
+    from mulin.project.spreadsheet import Sheet, SheetRow
+    from mulin.project.spreadsheet.field import ImportField
     from mulin.project.spreadsheet.fields import Mapped
 
 
-def _digest(*parts: str) -> str:
+def _hash_parts(*parts: str) -> str:
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
 
 
 @dataclass(frozen=True)
-class Question:
+class ImportQuestion:
     """One question that an import asks the user about a list.
 
     Attributes
@@ -82,19 +82,19 @@ class Question:
     @property
     def field_name(self) -> str:
         """Return the name of the question's form field."""
-        return f"answer_{_digest(self.key)}"
+        return f"answer_{_hash_parts(self.key)}"
 
     @property
     def memory_key(self) -> str:
         """Return the key under which the answer is remembered; a hash, because keys and evidence quote cells."""
-        return _digest(self.key, self.preselected, self.evidence)
+        return _hash_parts(self.key, self.preselected, self.evidence)
 
     def find_choice(self, text: str) -> str:
         """Return the value of the choice with the given value or label, or "" if there is none."""
         return next((value for value, label in self.choices if text in {value, label}), "")
 
 
-class Origin(StrEnum):
+class AnswerOrigin(StrEnum):
     """The sources of an answer to an import question."""
 
     GIVEN = "given"
@@ -105,12 +105,12 @@ class Origin(StrEnum):
     NONE = "none"
 
 
-class Asked(NamedTuple):
+class AskedQuestion(NamedTuple):
     """An import question and its answer, which is empty while the question is open."""
 
-    question: Question
+    question: ImportQuestion
     answer: str
-    origin: Origin
+    origin: AnswerOrigin
 
     @property
     def label(self) -> str:
@@ -118,13 +118,13 @@ class Asked(NamedTuple):
         return dict(self.question.choices).get(self.answer, "")
 
 
-class Draft:
+class ImportDraft:
     """A whole list and its column mapping, while its questions are asked and the answers applied."""
 
     def __init__(
         self,
         sheet: Sheet,
-        fields: tuple[Field, ...],
+        fields: tuple[ImportField, ...],
         mapped: Mapped,
         *,
         by: Viewer,
@@ -134,37 +134,37 @@ class Draft:
     ) -> None:
         self.sheet, self.fields, self.mapped = sheet, fields, dict(mapped)
         self.by, self.community = by, community
-        self.asked: dict[str, Asked] = {}
+        self.asked: dict[str, AskedQuestion] = {}
         self._given, self._remembered = given or {}, remembered or {}
         self._fields = {one.code: one for one in fields}
         self.further: dict[int, tuple[str, Callable[[str], str]]] = {}
         self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []  # new buildings, by estate
-        self._left_out: list[Line] = []
+        self._left_out: list[SheetRow] = []
         self._also_read: set[int] = set()
         self._texts: dict[int, dict[str, str]] = defaultdict(dict)
         self._faults: dict[int, dict[str, str]] = defaultdict(dict)
 
-    def ask_question(self, question: Question) -> str:
+    def ask_question(self, question: ImportQuestion) -> str:
         """Record a question and return the value of its answer, or "" while it is open."""
         candidates = (
-            (Origin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")),
-            (Origin.RETURNED, self.sheet.returned.get(question.key, "")),
-            (Origin.REMEMBERED, self._remembered.get(question.memory_key, "") if question.remember else ""),
-            (Origin.PRESELECTED, question.preselected),
-            (Origin.DEFAULT, question.default),
+            (AnswerOrigin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")),
+            (AnswerOrigin.RETURNED, self.sheet.returned.get(question.key, "")),
+            (AnswerOrigin.REMEMBERED, self._remembered.get(question.memory_key, "") if question.remember else ""),
+            (AnswerOrigin.PRESELECTED, question.preselected),
+            (AnswerOrigin.DEFAULT, question.default),
         )
         valid = ((origin, value) for origin, text in candidates if (value := question.find_choice(text)))
-        origin, answer = next(valid, (Origin.NONE, ""))
-        if origin in {Origin.RETURNED, Origin.REMEMBERED} and answer == question.preselected:
-            origin = Origin.PRESELECTED
-        self.asked[question.key] = Asked(question, answer, origin)
+        origin, answer = next(valid, (AnswerOrigin.NONE, ""))
+        if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
+            origin = AnswerOrigin.PRESELECTED
+        self.asked[question.key] = AskedQuestion(question, answer, origin)
         return answer
 
-    def get_raw_text(self, line: Line, code: str) -> str:
+    def get_raw_text(self, line: SheetRow, code: str) -> str:
         """Return the raw text of a field in a row, or "" if the list has no such column."""
         return line.cells[self.mapped[code]].text if code in self.mapped else ""
 
-    def get_row_text(self, line: Line, code: str) -> str:
+    def get_row_text(self, line: SheetRow, code: str) -> str:
         """Return the text that validation will see: the value set by a step, or else the normalised cell."""
         if code in self._texts.get(line.number, ()):
             return self._texts[line.number][code]
@@ -197,14 +197,14 @@ class Draft:
         """Override the text that validation sees for a row's `code`, which need not be a field."""
         self._texts[line][code] = text
 
-    def run_steps(self, steps: Iterable[Step]) -> None:
+    def run_steps(self, steps: Iterable[ImportStep]) -> None:
         """Run the question steps, and store the answers and their effects on `sheet`, so that batches keep them."""
         for step in steps:
             step(self)
         self.sheet = replace(self.sheet, answers=self.answers, texts=dict(self._texts), faults=dict(self._faults))
 
     @property
-    def all_lines(self) -> list[Line]:
+    def all_lines(self) -> list[SheetRow]:
         """Return all rows including skipped ones, which the sheet's totals and merged cells still cover."""
         return sorted((*self.sheet.lines, *self._left_out), key=lambda line: line.number)
 
@@ -225,14 +225,14 @@ class Draft:
         return {key: one.answer for key, one in self.asked.items() if one.answer}
 
     @property
-    def open_questions(self) -> list[Question]:
+    def open_questions(self) -> list[ImportQuestion]:
         """Return the unanswered questions."""
         return [one.question for one in self.asked.values() if not one.answer]
 
     @property
     def fingerprint(self) -> str:
         """Return a hash of the answers, to detect whether they changed since the preview was rendered."""
-        return _digest(*(part for pair in self.answers.items() for part in pair))
+        return _hash_parts(*(part for pair in self.answers.items() for part in pair))
 
 
-Step = Callable[[Draft], None]
+ImportStep = Callable[[ImportDraft], None]

@@ -17,13 +17,13 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.places import geometry, opening_hours
 from mulin.core.places.models import Need, Place, StepFree
 from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
-from mulin.project.imports.atlas import Home
-from mulin.project.imports.care import HelpersImport, HomesImport
-from mulin.project.imports.plan import Plan, Row
+from mulin.project.imports.atlas import ResolvedHome
+from mulin.project.imports.care import CareNeedsImport, HelpersImport
+from mulin.project.imports.plan import ImportPlan, ImportRow
 from mulin.project.imports.quantities import MEASURES
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet import Line
-from mulin.project.spreadsheet.field import Field
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet import SheetRow
+from mulin.project.spreadsheet.field import ImportField
 
 UNREAD = "?"
 WHOLE_NUMBERS = {"count", "capacity"}  # quantities that a check does not read in hundredths
@@ -34,7 +34,7 @@ _LABELS: dict[str, Callable[[], Mapping[str, Words]]] = {
     "assets": lambda: {"kind": dict(Asset.Kind.choices), "state": dict(Asset.State.choices)},
     "contracts": lambda: {"months": dict(Contract.MONTHS), "found": dict(Contract.Found.choices)},
     "helpers": lambda: HelpersImport.coded,
-    "homes": lambda: HomesImport.coded,
+    "homes": lambda: CareNeedsImport.coded,
     "logins": lambda: {"role": {code: role.name for code, role in ROLES.items()}},
     "facilities": lambda: {
         "need": {need.code: need.title for need in Need.objects.all()},
@@ -44,7 +44,7 @@ _LABELS: dict[str, Callable[[], Mapping[str, Words]]] = {
 }
 
 
-class Reading(NamedTuple):
+class CellReading(NamedTuple):
     """A cell's text and its parsed value, which is empty if it equals the text; `label` names the column."""
 
     label: str
@@ -57,7 +57,7 @@ class Reading(NamedTuple):
         return self.value == UNREAD
 
 
-class Figures(NamedTuple):
+class ColumnSummary(NamedTuple):
     """The total, minimum and maximum of a column; years and dates have no total."""
 
     label: str
@@ -69,25 +69,25 @@ class Figures(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Readings:
+class ParsedPreview:
     """The first rows as parsed and the summaries of all valid rows; `columns` are (heading, label) pairs."""
 
     columns: list[tuple[str, str]]
-    rows: list[tuple[int, list[Reading]]]
-    figures: list[Figures]
+    rows: list[tuple[int, list[CellReading]]]
+    figures: list[ColumnSummary]
 
 
-def _show(value: object) -> str | None:
+def _format_value_by_type(value: object) -> str | None:
     """Format a parsed value according to its type; return None for a value that has no display form."""
     if isinstance(value, list):
-        return _("、").join(filter(None, map(_show, value)))
+        return _("、").join(filter(None, map(_format_value_by_type, value)))
     if isinstance(value, datetime):
         return f"{localtime(value):%Y-%m-%d %H:%M}"
     ways: tuple[tuple[Any, Callable[[Any], object]], ...] = (
         (Choices, lambda one: one.label),
         (bool, lambda one: _("是") if one else _("否")),
         (str | int | date, str),
-        (Home, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
+        (ResolvedHome, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
         (opening_hours.OpeningHours, opening_hours.describe_opening_hours),
     )
     found = next((way(value) for types, way in ways if isinstance(value, types)), None)
@@ -95,31 +95,31 @@ def _show(value: object) -> str | None:
     return None if found is None else str(found)
 
 
-def _show_rise(rise: int, years: int, fen: int) -> str:
+def _format_rent_increase(rise: int, years: int, fen: int) -> str:
     if fen:
         return _("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": MEASURES["yearly"].show(fen)}
     said = _("每年涨 %(rise)s%%") if years == 1 else _("每 %(n)s 年涨 %(rise)s%%")
     return said % {"n": years, "rise": costs.format_hundredths(rise)} if rise else _("不涨")
 
 
-def _show_value(code: str, value: Any, labels: Mapping[str, Words]) -> str | None:
+def _format_field_value(code: str, value: Any, labels: Mapping[str, Words]) -> str | None:
     if code in MEASURES and isinstance(value, int):
         return MEASURES[code].show(value * 100 if code in WHOLE_NUMBERS else value)
     if code in labels:
         codes = value if isinstance(value, list) else [value]
         return _("、").join(str(labels[code].get(one, one)) for one in codes)
     if code == "rise":
-        return _show_rise(*value)
+        return _format_rent_increase(*value)
     if code == "id_card":
         return _("%(year)s 年生") % {"year": value}
-    return _show(value)
+    return _format_value_by_type(value)
 
 
-def _place_values(row: Row, columns: Mapping[str, object]) -> dict[str, Any]:
+def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> dict[str, Any]:
     """Key a row's parsed values by the column that displays them, since one value may span several cells."""
     values = dict(row.values)
     place = values.get("community")
-    if isinstance(place, Home):
+    if isinstance(place, ResolvedHome):
         finest = next((code for code in ("door", "building", "compound") if row.text(code)), "community")
         values[finest] = values.pop("community")
     elif isinstance(place, tuple):  # a message's place, and the words for it
@@ -132,7 +132,7 @@ def _place_values(row: Row, columns: Mapping[str, object]) -> dict[str, Any]:
     return values
 
 
-def _read_cell(row: Row, code: str, text: str, value: str | None) -> str:
+def _format_cell_result(row: ImportRow, code: str, text: str, value: str | None) -> str:
     """Return the parsed value to display beside a cell, or "" if it equals the cell's text."""
     if code in row.faults:
         return UNREAD
@@ -142,41 +142,43 @@ def _read_cell(row: Row, code: str, text: str, value: str | None) -> str:
     return "" if value == text else value
 
 
-def _read_row(
-    draft: Draft, line: Line, row: Row, fields: list[Field], labels: Mapping[str, Words]
-) -> Iterator[Reading]:
-    values = _place_values(row, draft.mapped)
+def _build_row_readings(
+    draft: ImportDraft, line: SheetRow, row: ImportRow, fields: list[ImportField], labels: Mapping[str, Words]
+) -> Iterator[CellReading]:
+    values = _assign_values_to_columns(row, draft.mapped)
     for one in fields:
         text = draft.get_raw_text(line, one.code)
-        value = _show_value(one.code, values[one.code], labels) if one.code in values else None
+        value = _format_field_value(one.code, values[one.code], labels) if one.code in values else None
         if one.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")
-        yield Reading(
+        yield CellReading(
             str(one.label),
             mask_identity_numbers_in_text(text),
-            mask_identity_numbers_in_text(_read_cell(row, one.code, text, value)),
+            mask_identity_numbers_in_text(_format_cell_result(row, one.code, text, value)),
         )
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
         value = describe(text) or (_("不存") if text else "")
-        yield Reading(label, mask_identity_numbers_in_text(text), "" if value == text else value)
+        yield CellReading(label, mask_identity_numbers_in_text(text), "" if value == text else value)
 
 
-def _figures(plan: Plan, fields: list[Field]) -> Iterator[Figures]:
+def _summarize_columns(plan: ImportPlan, fields: list[ImportField]) -> Iterator[ColumnSummary]:
     for one in fields:
         found = plan.ranges.get(one.code)
         if found and (one.code in MEASURES or one.code in YEARS or isinstance(found.least, date)):
-            total = _show_value(one.code, found.total, {}) if one.code in MEASURES else ""
-            least, greatest = (_show_value(one.code, value, {}) or "" for value in (found.least, found.greatest))
-            yield Figures(str(one.label), total or "", least, found.least_line, greatest, found.greatest_line)
+            total = _format_field_value(one.code, found.total, {}) if one.code in MEASURES else ""
+            least, greatest = (
+                _format_field_value(one.code, value, {}) or "" for value in (found.least, found.greatest)
+            )
+            yield ColumnSummary(str(one.label), total or "", least, found.least_line, greatest, found.greatest_line)
 
 
-def describe_values(kind: str, draft: Draft, plan: Plan) -> Readings:
+def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> ParsedPreview:
     """Build the display of how an import's first rows were parsed, with column totals and ranges."""
     labels, mapped = _LABELS.get(kind, dict)(), draft.mapped
     fields = [one for one in draft.fields if one.code in mapped or any(row.text(one.code) for row in plan.first_rows)]
     first = zip(draft.sheet.lines, plan.first_rows, strict=False)
-    rows = [(row.line, list(_read_row(draft, line, row, fields, labels))) for line, row in first]
+    rows = [(row.line, list(_build_row_readings(draft, line, row, fields, labels))) for line, row in first]
     columns = [(draft.sheet.head[mapped[one.code]] if one.code in mapped else "", str(one.label)) for one in fields]
     columns += [(draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.further.items())]
-    return Readings(columns, rows, list(_figures(plan, fields)))
+    return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields)))

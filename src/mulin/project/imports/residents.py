@@ -27,8 +27,8 @@ from mulin.core.people.models import Person
 from mulin.core.people.sensitive import split_into_batches
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
-from mulin.project.imports.row_numbers import compare_names, find_row_numbers
-from mulin.project.imports.who import Reader
+from mulin.project.imports.row_numbers import compare_names_by_number, find_row_numbers
+from mulin.project.imports.who import PersonRowParser
 
 COLUMNS = (
     "pk", "name", "name_key", "place_path", "birth_year", "phone", "source_key", "source_list", "left_on", "added_at",
@@ -36,19 +36,26 @@ COLUMNS = (
 
 
 @lru_cache(maxsize=64)  # everybody of one list was registered at the same moment
-def _year(moment: datetime) -> int:
+def _get_local_year(moment: datetime) -> int:
     return to_local_date(moment).year
 
 
-def _known(pk: int, key: str, facts: Sequence[Any]) -> RegisteredPerson:
+def _build_known_resident(pk: int, key: str, facts: Sequence[Any]) -> RegisteredPerson:
     path, year, phone, number, of, left, added = facts
     listed = f"{of or get_community_path(path)}#{number}" if number else ""
     return RegisteredPerson(
-        pk, key, intern(path), year, phones.extract_phone_digits(phone), listed, left is not None, _year(added)
+        pk,
+        key,
+        intern(path),
+        year,
+        phones.extract_phone_digits(phone),
+        listed,
+        left is not None,
+        _get_local_year(added),
     )
 
 
-class Residents:
+class ResidentIndex:
     """An index of all registered residents, searched by the details in an import row."""
 
     def __init__(self, listed: ImportedListIndex, numbered: Collection[int] = ()) -> None:
@@ -59,7 +66,7 @@ class Residents:
         self._merged: dict[int, RegisteredPerson] = {}  # the records that were kept, by their keys
         users: dict[str, list[str]] = defaultdict(list)  # names by telephone
         for pk, name, key, *facts in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
-            self.add_resident(one := _known(pk, key, facts))
+            self.add_resident(one := _build_known_resident(pk, key, facts))
             if pk in numbered:
                 self.numbered[pk] = one
             if one.phone:
@@ -79,8 +86,8 @@ class Residents:
                 kept = into[kept]
             if kept not in self._merged:
                 row = Person.objects.values_list(*COLUMNS).get(pk=kept)
-                self._merged[kept] = _known(kept, row[2], row[3:])
-            other, her = _known(kept, key, facts), self._merged[kept]
+                self._merged[kept] = _build_known_resident(kept, row[2], row[3:])
+            other, her = _build_known_resident(kept, key, facts), self._merged[kept]
             self.add_resident(other._replace(left=her.left, year=other.year or her.year))
 
     def get_surviving_record(self, one: RegisteredPerson) -> RegisteredPerson:
@@ -124,7 +131,7 @@ class Residents:
                 for number, name in counted.items()
                 if (there := self._candidates.list_by_number(number))
             }
-            agreement = compare_names(counted, stored)
+            agreement = compare_names_by_number(counted, stored)
             foreign |= counted.keys() if agreement.is_another_list else stored.keys() if agreement.same == 1 else set()
         return foreign
 
@@ -137,7 +144,7 @@ class Residents:
         """Return a resident's name as written, rather than normalised."""
         return self._names.get(one.pk, one.name)
 
-    def format_match_question(self, answer: MatchResult, name: str, reader: Reader) -> str:
+    def format_match_question(self, answer: MatchResult, name: str, reader: PersonRowParser) -> str:
         """Format the message that asks the user to settle an uncertain match, and says how to answer."""
         who = _("；").join(self._describe_candidate(one, reader) for one in answer.ask[:5])
         said = {"name": name, "who": who}
@@ -168,7 +175,7 @@ class Residents:
         how = _("%(asked)s是同一位，在“同一位”这一列写“是”，就照名单改；是另一位，写“不是”。")
         return how % {"asked": asked % said}
 
-    def _describe_candidate(self, one: RegisteredPerson, reader: Reader) -> str:
+    def _describe_candidate(self, one: RegisteredPerson, reader: PersonRowParser) -> str:
         """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
         name = self.get_display_name(one)
         if not reader.may_edit_at(one.path):

@@ -29,23 +29,23 @@ from mulin.core.csv_export import escape_formula
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.normal import build_name_key
 from mulin.project.imports import commas, totals
-from mulin.project.imports.memory import Memory
-from mulin.project.imports.merged import find_groups
-from mulin.project.imports.plan import Problem
-from mulin.project.imports.questions import Draft
-from mulin.project.spreadsheet import Cell, Line, Sheet, cells
+from mulin.project.imports.memory import RememberedChoices
+from mulin.project.imports.merged import find_merged_row_groups
+from mulin.project.imports.plan import RowProblem
+from mulin.project.imports.questions import ImportDraft
+from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow, cells
 
-REASONS = "哪里不对"
-CHOICES = "上次导入时的选择（请不要改）："
+REASONS_HEADING = "哪里不对"
+CHOICES_PREFIX = "上次导入时的选择（请不要改）："
 DIVIDED, COORDINATES = "divided", "coordinates"
-MOST_SIGNS = 30_000  # that a cell holds
+MAX_CELL_LENGTH = 30_000  # that a cell holds
 EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-WIDE = 60
+REASONS_COLUMN_WIDTH = 60
 WRITTEN_BY_EXCEL = (b"PK", b"\xd0\xcf\x11\xe0", b"\x09\x08", b"<")  # the old forms and pages come back as XLSX
 
 
-class File(NamedTuple):
+class RejectedRowsFile(NamedTuple):
     """A file to download: its bytes, content type and extension."""
 
     data: bytes
@@ -53,17 +53,17 @@ class File(NamedTuple):
     ending: str
 
 
-def _heads() -> set[str]:
+def _get_reasons_headings() -> set[str]:
     with translation.override("en"):
         english = _("哪里不对")
-    return {build_name_key(REASONS), build_name_key(english)}
+    return {build_name_key(REASONS_HEADING), build_name_key(english)}
 
 
-def without_reasons(sheet: Sheet) -> Sheet:
+def strip_reasons_and_examples(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection and without example rows."""
-    known, sheet = _heads(), _read_choices(sheet)
+    known, sheet = _get_reasons_headings(), _extract_embedded_choices(sheet)
     keep = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in known]
-    examples = dict.fromkeys(line.number for line in sheet.lines if _is_example(line))
+    examples = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
     if len(keep) == len(sheet.head) and not examples:
         return sheet
     lines = (line for line in sheet.lines if line.number not in examples)
@@ -71,15 +71,15 @@ def without_reasons(sheet: Sheet) -> Sheet:
     return replace(
         sheet,
         head=tuple(sheet.head[index] for index in keep),
-        lines=tuple(Line(line.number, tuple(line.cells[index] for index in keep)) for line in lines),
+        lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in keep)) for line in lines),
         told=(*sheet.told, *told),
         partial=sheet.partial or len(keep) < len(sheet.head),
     )
 
 
-def _read_choices(sheet: Sheet) -> Sheet:
+def _extract_embedded_choices(sheet: Sheet) -> Sheet:
     """Move the embedded line of choices out of a sheet's title; a corrupted line is ignored."""
-    title, mark, rest = sheet.title.partition(CHOICES)
+    title, mark, rest = sheet.title.partition(CHOICES_PREFIX)
     if not mark:
         return sheet
     choices = {}
@@ -90,84 +90,91 @@ def _read_choices(sheet: Sheet) -> Sheet:
     )
 
 
-def collect_choices(head: tuple[str, ...], draft: Draft, coordinates: str = "") -> dict[str, str]:
+def collect_choices_to_embed(head: tuple[str, ...], draft: ImportDraft, coordinates: str = "") -> dict[str, str]:
     """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
     # Mended rows name other buildings, so creating them is asked anew.
     choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
     if draft.sheet.divided or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
         choices[DIVIDED] = "yes"  # so that a door without its building is still refused
-    columns = Memory().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
+    columns = RememberedChoices().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
     return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
 
 
-def format_choices(choices: Mapping[str, str]) -> str:
+def format_choices_line(choices: Mapping[str, str]) -> str:
     """Format the line of choices that stands above the headings of a file of rejected rows."""
-    return CHOICES + json.dumps(choices, ensure_ascii=False)
+    return CHOICES_PREFIX + json.dumps(choices, ensure_ascii=False)
 
 
-def find_coordinates(sheet: Sheet) -> str:
+def find_embedded_coordinate_system(sheet: Sheet) -> str:
     """Return the coordinate system chosen for the list that these rejected rows came from, or ""."""
     named = sheet.returned.get(COORDINATES, "")
     return named if named in CoordinateSystem.values else ""
 
 
-def _is_example(line: Line) -> bool:
+def _is_example_row(line: SheetRow) -> bool:
     return EXAMPLE.match(next((cell.text for cell in line.cells if cell.text), "")) is not None
 
 
-def build(
+def build_rejected_rows_file(
     data: bytes,
     sheet: Sheet,
-    problems: Iterable[Problem],
+    problems: Iterable[RowProblem],
     *,
     more: Sequence[str] = (),
     choices: Mapping[str, str] | None = None,
     quantities: Iterable[int] = (),
-) -> File:
+) -> RejectedRowsFile:
     """Build a file of an import's rejected rows, each with all its reasons.
 
-    `more` are extra columns for answering a question, and `choices` come from `collect_choices`. Rows that
+    `more` are extra columns for answering a question, and `choices` come from `collect_choices_to_embed`. Rows that
     share a merged cell in one of the columns `quantities` are returned together.
     """
     why: dict[int, list[str]] = defaultdict(list)
     for one in problems:
         why[one.line].append(f"{one.column}：{one.what}" if one.column else one.what)
     for group in (
-        group for column in quantities if column < len(sheet.head) for group in find_groups(sheet.lines, column)
+        group
+        for column in quantities
+        if column < len(sheet.head)
+        for group in find_merged_row_groups(sheet.lines, column)
     ):
         if any(line.number in why for line in group):
             for line in group:
                 why.setdefault(line.number, [_("和有错的一行合用一格，一起退回。")])
     if sheet.overflow_head in sheet.head and sheet.overflow and (choices or {}).get(commas.KEY) != commas.JOIN:
-        sheet = commas.split_overflow(sheet)
+        sheet = commas.split_overflow_cells(sheet)
     more = [name for name in more if name not in sheet.head]
     head = [*sheet.head, *more, _("哪里不对")]
-    blank = [Cell("")] * len(more)
-    rows = [[*line.cells, *blank, Cell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
+    blank = [SheetCell("")] * len(more)
+    rows = [[*line.cells, *blank, SheetCell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
     # Columns that were only left unread need no line: the same headings recall that (`memory.py`).
-    carried = format_choices(choices) if choices and (more or any(choices.values())) else ""
-    above = [text[:MOST_SIGNS] for text in (sheet.title, carried) if text]
+    carried = format_choices_line(choices) if choices and (more or any(choices.values())) else ""
+    above = [text[:MAX_CELL_LENGTH] for text in (sheet.title, carried) if text]
     if not data.startswith(WRITTEN_BY_EXCEL):
-        return _csv(data, above, head, rows)
+        return _build_csv_file(data, above, head, rows)
     every = [cell for row in rows for cell in row]
-    if any(cell.date and _moment(cell) is None for cell in every) and not any(cell.group for cell in every):
-        return _csv(b"", above, head, rows)  # 3月12日 of a web page: a workbook has no date without a year
-    return _xlsx(above, head, rows)
+    if any(cell.date and _parse_cell_datetime(cell) is None for cell in every) and not any(
+        cell.group for cell in every
+    ):
+        return _build_csv_file(b"", above, head, rows)  # 3月12日 of a web page: a workbook has no date without a year
+    return _build_xlsx_file(above, head, rows)
 
 
-def _csv(data: bytes, above: Sequence[str], head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> File:
+def _build_csv_file(
+    data: bytes, above: Sequence[str], head: Sequence[str], rows: Iterable[Sequence[SheetCell]]
+) -> RejectedRowsFile:
     """Build a CSV file with the separator and encoding of the uploaded file."""
-    encoding, mark = _encoding(data)
+    encoding, mark = _detect_encoding_and_bom(data)
     separator = max(",\t;", key=data[:2000].decode(encoding, "replace").count)
     out = io.StringIO(newline="")
     writer = csv.writer(out, delimiter=separator)
     writer.writerows([escape_formula(text), *[""] * (len(head) - 1)] for text in above)
     writer.writerow(map(escape_formula, head))
     writer.writerows([escape_formula(cell.text) for cell in row] for row in rows)
-    return File(mark + out.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
+    return RejectedRowsFile(mark + out.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
 
 
-def _encoding(data: bytes) -> tuple[str, bytes]:
+def _detect_encoding_and_bom(data: bytes) -> tuple[str, bytes]:
     for mark, name in ((BOM_UTF16_LE, "utf-16-le"), (BOM_UTF16_BE, "utf-16-be")):
         if data.startswith(mark):
             return name, mark
@@ -178,7 +185,9 @@ def _encoding(data: bytes) -> tuple[str, bytes]:
     return "utf-8", BOM_UTF8
 
 
-def _xlsx(above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[Cell]]) -> File:
+def _build_xlsx_file(
+    above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[SheetCell]]
+) -> RejectedRowsFile:
     """Build an XLSX file that keeps numbers and dates, and stores text as text, so no cell becomes a formula."""
     from openpyxl import Workbook  # noqa: PLC0415 - slow to load
     from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
@@ -186,11 +195,11 @@ def _xlsx(above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[Cel
     from openpyxl.utils import get_column_letter  # noqa: PLC0415
     from openpyxl.worksheet.cell_range import CellRange, MultiCellRange  # noqa: PLC0415
 
-    struck = cells.struck(Cell("x")).fault
+    struck = cells.flag_struck_through(SheetCell("x")).fault
     wrapped, strike = Alignment(wrap_text=True, vertical="top"), Font(strike=True)
 
-    def build_cell(cell: Cell, *, wrap: bool = True) -> object:
-        value, form = _value(cell, struck=cell.fault == struck)
+    def build_cell(cell: SheetCell, *, wrap: bool = True) -> object:
+        value, form = _get_xlsx_value_and_format(cell, struck=cell.fault == struck)
         written = WriteOnlyCell(page, value=value)
         written.number_format = form
         if isinstance(value, str):
@@ -203,20 +212,20 @@ def _xlsx(above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[Cel
 
     book = Workbook(write_only=True)
     page = book.create_sheet()
-    page.column_dimensions[get_column_letter(len(head))].width = WIDE
+    page.column_dimensions[get_column_letter(len(head))].width = REASONS_COLUMN_WIDTH
     for text in above:
-        page.append([build_cell(Cell(text), wrap=False)])
-    page.append([build_cell(Cell(name)) for name in head])
+        page.append([build_cell(SheetCell(text), wrap=False)])
+    page.append([build_cell(SheetCell(name)) for name in head])
     for row in rows:
         page.append([build_cell(cell) for cell in row])
-    areas = _merged_areas(rows, len(above) + 2)
+    areas = _list_merged_areas(rows, len(above) + 2)
     page.merged_cells = MultiCellRange({CellRange(None, column, top, column, bottom) for column, top, bottom in areas})
     out = io.BytesIO()
     book.save(out)
-    return File(out.getvalue(), EXCEL, "xlsx")
+    return RejectedRowsFile(out.getvalue(), EXCEL, "xlsx")
 
 
-def _merged_areas(rows: Sequence[Sequence[Cell]], first: int) -> Iterator[tuple[int, int, int]]:
+def _list_merged_areas(rows: Sequence[Sequence[SheetCell]], first: int) -> Iterator[tuple[int, int, int]]:
     """Yield (column, first row, last row) of each merged area, counted from 1; the rows begin at `first`."""
     for column, below in enumerate(zip(*rows, strict=True), start=1):
         top = first
@@ -227,16 +236,16 @@ def _merged_areas(rows: Sequence[Sequence[Cell]], first: int) -> Iterator[tuple[
             top += size
 
 
-def _moment(cell: Cell) -> datetime | None:
+def _parse_cell_datetime(cell: SheetCell) -> datetime | None:
     with suppress(ValueError):
         return datetime.fromisoformat(cell.text)
     return None
 
 
-def _value(cell: Cell, *, struck: bool) -> tuple[Any, str]:
+def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, str]:
     """Return the value and number format that reproduce a cell in a workbook."""
     text = cell.text
-    if cell.date and (moment := _moment(cell)):
+    if cell.date and (moment := _parse_cell_datetime(cell)):
         return moment, "m-d" if cell.typed else "yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd"
     rounded = cell.fault and not struck and text.isdecimal()
     if cell.number or cell.format or rounded:

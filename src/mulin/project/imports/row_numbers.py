@@ -25,7 +25,7 @@ def find_row_numbers(numbers: Iterable[str]) -> set[str]:
     }
 
 
-class Agreement(NamedTuple):
+class NameAgreement(NamedTuple):
     """The counts of rows whose name equals, or differs from, the name stored under their number."""
 
     same: int
@@ -37,11 +37,11 @@ class Agreement(NamedTuple):
         return self.different > 0 and self.different >= self.same
 
 
-def compare_names(listed: Mapping[str, str], stored: Mapping[str, str]) -> Agreement:
+def compare_names_by_number(listed: Mapping[str, str], stored: Mapping[str, str]) -> NameAgreement:
     """Compare a list's names with the stored names under the same row numbers.
 
-    >>> compare_names({"1": "甲", "2": "丙", "3": "丁"}, {"1": "甲", "2": "乙"})
+    >>> compare_names_by_number({"1": "甲", "2": "丙", "3": "丁"}, {"1": "甲", "2": "乙"})
     Agreement(same=1, different=1)
     """
     same = [name == stored[number] for number, name in listed.items() if number in stored]
-    return Agreement(sum(same), len(same) - sum(same))
+    return NameAgreement(sum(same), len(same) - sum(same))

@@ -10,12 +10,12 @@ from copy import copy
 from functools import partial
 
 from mulin.project.ready import prepare
-from mulin.project.spreadsheet import ALL_BYTES, BadTable, WhichSheet, list_sheets
+from mulin.project.spreadsheet import ALL_BYTES, BadTable, WhichSheet, list_importable_sheets
 
-Run = Callable[[argparse.Namespace], int]
+CommandHandler = Callable[[argparse.Namespace], int]
 
 
-def add_sheet_options(parser: argparse.ArgumentParser, run: Run) -> None:
+def add_sheet_options(parser: argparse.ArgumentParser, run: CommandHandler) -> None:
     """Add the sheet options to a command, and have `run` called once for each chosen sheet."""
     which = parser.add_mutually_exclusive_group()
     which.add_argument(
@@ -24,41 +24,41 @@ def add_sheet_options(parser: argparse.ArgumentParser, run: Run) -> None:
     which.add_argument(
         "--all-sheets", action="store_true", help="each sheet that holds a list, for the community it is named after"
     )
-    parser.set_defaults(run=partial(_run_sheets, run))
+    parser.set_defaults(run=partial(_import_chosen_sheets, run))
 
 
-def explain(bad: Exception) -> str:
+def explain_unreadable_file(bad: Exception) -> str:
     """Explain why a file cannot be read, naming the sheet options if it has several sheets."""
     hint = "只读一个，加 --sheet 名字；每个都读，加 --all-sheets。" if isinstance(bad, WhichSheet) else ""
     return f"读不了：{bad}{hint}"
 
 
-def _run_sheets(run: Run, args: argparse.Namespace) -> int:
+def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     """Import the chosen sheets one after another; return the worst exit status."""
     if not (args.sheet or args.all_sheets) or not args.file.is_file():
         return run(args)
     prepare()
-    from mulin.project.imports.workbooks import find_community  # noqa: PLC0415
+    from mulin.project.imports.workbooks import find_sheet_community  # noqa: PLC0415
 
     if args.sheet:
-        place = None if args.community else find_community(args.sheet)
-        return run(_for_sheet(args, args.sheet, place.code if place else args.community))
+        place = None if args.community else find_sheet_community(args.sheet)
+        return run(_build_sheet_args(args, args.sheet, place.code if place else args.community))
     try:
-        names = list_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
+        names = list_importable_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
     except BadTable as bad:
-        sys.stdout.write(f"{explain(bad)}\n")
+        sys.stdout.write(f"{explain_unreadable_file(bad)}\n")
         return 2
     statuses = {}
     for name in names:
-        place = find_community(name)
+        place = find_sheet_community(name)
         sys.stdout.write(f"\n工作表“{name}”{f'，没写社区的行算{place.name}的' if place else ''}：\n")
-        statuses[name] = run(_for_sheet(args, name, place.code if place else args.community))
+        statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
     failed = "、".join(name for name, status in statuses.items() if status)
     sys.stdout.write(f"\n读了 {len(names)} 个工作表。{f'这些没有存或者没有存全：{failed}' if failed else ''}\n")
     return max(statuses.values())
 
 
-def _for_sheet(args: argparse.Namespace, name: str, community: str) -> argparse.Namespace:
+def _build_sheet_args(args: argparse.Namespace, name: str, community: str) -> argparse.Namespace:
     """Copy the command's options for one sheet; with several sheets, each gets its own error file."""
     one = copy(args)
     one.sheet, one.community = name, community

@@ -12,7 +12,7 @@ from mulin.apps.collective.models import Asset, Stake
 from mulin.apps.sharing.models import Copy
 from mulin.apps.voice.models import Voice
 from mulin.project.imports.collective_words import USES
-from mulin.project.imports.states import BACK, ENDED, KEEP, Ending, Vocabulary
+from mulin.project.imports.states import BACK, ENDED, KEEP, EndedStatus, StatusVocabulary
 
 _DEAD = "已故|亡故|病故|身故|病逝|去世|过世|离世|逝世|死亡|已死|(?:已)?殁|已亡|火化|deceased"
 _MOVED = "迁出|迁走|迁离|外迁|搬走|搬离|搬出|[迁搬][至往](?!本|此|我|这)|注销|销户"
@@ -27,10 +27,10 @@ _RELATIVE = (
     "姐|妹|爷|奶|公公|婆|房东|租客|原户主|监护人|家属|家人)(?!.?家)"
 )
 _BELONGINGS = "低保|五保|社保|医保|保险|补[贴助]|残疾证|驾[照驶]|执照|卡|电话|手机|号码|微信|车|家属|遗属|遗孀|抚恤"
-_GONE = Ending(ENDED, f"{_DEAD}|{_MOVED}", _("导入，记为已经离开（去世或搬走）"), BACK, BACK)
+_GONE = EndedStatus(ENDED, f"{_DEAD}|{_MOVED}", _("导入，记为已经离开（去世或搬走）"), BACK, BACK)
 _MISSING = "失踪|失联|下落不明|查无此人|退租|[退离]院"
 
-PEOPLE = Vocabulary(
+PEOPLE = StatusVocabulary(
     _PRESENT,
     (_GONE, replace(_GONE, words=_MISSING, default="", default_elsewhere=KEEP)),
     others_before=_RELATIVE,
@@ -40,34 +40,38 @@ PEOPLE = Vocabulary(
 _STOPPED = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不再(?:参加|服务|需要|帮扶|做)|暂停|停用"
 
 
-def says_died(words: str) -> bool:
+def is_death_remark(words: str) -> bool:
     """Return whether a departure remark means death rather than a move; 老伴去世后迁出 is a move."""
     return bool(re.search(_DEAD, words)) and not re.search("[迁搬]", words)
 
 
-def _for_care(label: str | Promise, harmless: str) -> Vocabulary:
+def _build_care_vocabulary(label: str | Promise, harmless: str) -> StatusVocabulary:
     gone = replace(_GONE, label=label)
     stopped = replace(gone, words=f"{_STOPPED}|{_MISSING}", default="", default_elsewhere="")
     return replace(PEOPLE, harmless=f"{_PRESENT}|{harmless}", endings=(gone, stopped))
 
 
-HELPERS = _for_care(_("记为不再做帮扶人；没登记过的不登记"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务")
-HOMES = _for_care(_("记为不再需要帮扶；没登记过的不登记"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)")
+HELPERS = _build_care_vocabulary(
+    _("记为不再做帮扶人；没登记过的不登记"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务"
+)
+HOMES = _build_care_vocabulary(
+    _("记为不再需要帮扶；没登记过的不登记"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)"
+)
 # A membership ends only for a reason that the law names, and moving away is none. So no list ends one.
-STAKES = Vocabulary(
+STAKES = StatusVocabulary(
     f"{_PRESENT}|持[有股]|在股|(?:已)?确[认权]|成员|股东|享受",
     (
-        Ending(Stake.Kind.KEPT.value, _DEAD, _("导入，记为已故，份额留在户内")),
-        Ending(ENDED, "退[出股社]|丧失|取消|终止|已转[让出]|收回"),
-        Ending(ENDED, _MOVED, default=KEEP, default_elsewhere=KEEP),
+        EndedStatus(Stake.Kind.KEPT.value, _DEAD, _("导入，记为已故，份额留在户内")),
+        EndedStatus(ENDED, "退[出股社]|丧失|取消|终止|已转[让出]|收回"),
+        EndedStatus(ENDED, _MOVED, default=KEEP, default_elsewhere=KEEP),
     ),
     others_before=_RELATIVE,
     others=f"{_BELONGINGS}|继承|受让",
 )
-LOGINS = Vocabulary(
+LOGINS = StatusVocabulary(
     "在[职岗编册任用]|现任|启用|(?:已)?开通|未开通|试用期?|[借抽]调|挂职|[休产病]假|返聘|新入职",
     (
-        Ending(
+        EndedStatus(
             ENDED,
             f"离职|辞职|离任|离岗|退休|调[离走出]|免职|辞退|解聘|开除|停用|禁用|注销|{_DEAD}",
             _("停用已有的登录；没有的不开通"),
@@ -84,10 +88,10 @@ _CLOSED = (
     "关闭|关门|关停|停业|歇业|停办|倒闭|闭[店馆园]|结业|停止(?:营业|经营|运营)|注销|吊销|撤销|撤[点并]|搬走|搬离|迁出"
 )
 _HOURS = r"^(?!.*(?:已|永久)).*(?:周|星期|节|假|午|晚|夜|每|\d[点时:：]|雨|冬|夏)"  # 周一闭馆
-FACILITIES = Vocabulary(
+FACILITIES = StatusVocabulary(
     _OPEN,
     (
-        Ending(
+        EndedStatus(
             ENDED,
             f"{_CLOSED}|拆除|已拆|废弃|停用|取消|不存在|已搬迁|暂停(?:营业|开放|使用)",
             _("导入，记为已经关了"),
@@ -95,43 +99,45 @@ FACILITIES = Vocabulary(
     ),
     others=_HOURS,
 )
-UNITS = Vocabulary(
+UNITS = StatusVocabulary(
     f"{_OPEN}|在管|服务中|合作中|迁入",
-    (Ending(ENDED, f"{_CLOSED}|解散|破产|撤场|退场|退出|已合并|并入", _("导入，记为已经撤销")),),
+    (EndedStatus(ENDED, f"{_CLOSED}|解散|破产|撤场|退场|退出|已合并|并入", _("导入，记为已经撤销")),),
     others=_HOURS,
 )
-PLACES = Vocabulary(
+PLACES = StatusVocabulary(
     f"{_OPEN}|已?(?:入住|交付)|[在自]住|居住|出租|空[置关]|现有|在建|待拆迁?",
-    (Ending(ENDED, "拆除|已拆(?:迁)?|撤销|撤并|已合并|并入|注销|废弃|灭失|不存在"),),
+    (EndedStatus(ENDED, "拆除|已拆(?:迁)?|撤销|撤并|已合并|并入|注销|废弃|灭失|不存在"),),
     others="违建|违章|安置",
 )
-BOOKS = Vocabulary(
+BOOKS = StatusVocabulary(
     "在[馆架库藏]|[入馆]藏|已?上架|可外?借阅?|在馆可借|已?(?:借出|外借|归?还|预约)|借阅中|在借|流通中?|阅览|仅供阅览|"
     "新书?|全新|完好|良好|好|一般|较?旧|.成新|已?编目|典藏",
     (
-        Ending(Copy.State.LOST.value, "丢失|遗失|已丢|丢了|失窃|被盗|找不到|盘亏|挂失|lost", _("导入，记为丢了")),
-        Ending(
+        EndedStatus(Copy.State.LOST.value, "丢失|遗失|已丢|丢了|失窃|被盗|找不到|盘亏|挂失|lost", _("导入，记为丢了")),
+        EndedStatus(
             Copy.State.WITHDRAWN.value,
             "剔除|剔旧|注销|报废|报损|下架|销毁|调出|已捐出|withdrawn",
             _("导入，记为已经剔除"),
         ),
-        Ending(Copy.State.BROKEN.value, "破损|损坏|损毁|污损|待修|修补中", _("导入，记为坏了、等着修"), KEEP, KEEP),
+        EndedStatus(
+            Copy.State.BROKEN.value, "破损|损坏|损毁|污损|待修|修补中", _("导入，记为坏了、等着修"), KEEP, KEEP
+        ),
     ),
     others="光盘|附件|书签|封套|腰封|标签|条码|借书证",
     name_field="title",
 )
-VOICES = Vocabulary(
+VOICES = StatusVocabulary(
     "(?:待|未|正在)?(?:受理|办理|处理|处置|签收|接收|派[单发遣]|分派|交办|转办|审核|核实)中?|"
     "已(?:受理|签收|接收|接单|派[单发遣]|分派|交办|转办|登记|提交|延期|超期|逾期)|[待在]办|未办|进行中|待[答回]复|新建|"
     "[超逾延]期|重办|督办中?|open|new|pending",
     (
-        Ending(
+        EndedStatus(
             Voice.State.ANSWERED.value,
             "办结|办毕|结案|归档|已[答回]复|已(?:处理|处置|办理|解决|完成|关闭|回访|评价)|已办$|(?:处理|办理)完[毕成]|closed",
             _("导入，记为已经答复，不再等社区处理"),
             default_elsewhere=KEEP,
         ),
-        Ending(
+        EndedStatus(
             Voice.State.WITHDRAWN.value,
             "撤单|撤回|撤销|撤诉|已取消|作废",
             _("导入，记为本人收回"),
@@ -141,31 +147,33 @@ VOICES = Vocabulary(
     others_before="请|要求|须|需|限",
     name_field="",
 )
-ASSETS = Vocabulary(
+ASSETS = StatusVocabulary(
     "|".join((*USES.values(), *USES, "inownuse|在账|完好|良好|好|一般")),
     (
-        Ending(
+        EndedStatus(
             Asset.State.GONE.value,
             "处置|报废|拆除|出售|核销|征收|gone|[Dd]isposed of",
             _("导入，记为已处置"),
             default=Asset.State.GONE.value,
         ),
-        Ending(Asset.State.GONE.value, "已拆|变卖|已卖|(?:已)?转让|盘亏|丢失|灭失|倒塌|毁损", _("导入，记为已处置")),
+        EndedStatus(
+            Asset.State.GONE.value, "已拆|变卖|已卖|(?:已)?转让|盘亏|丢失|灭失|倒塌|毁损", _("导入，记为已处置")
+        ),
     ),
     others_before="待|部分",
     others="补偿|安置|返还|留用",
     state_field="state",
 )
-CONTRACTS = Vocabulary(
+CONTRACTS = StatusVocabulary(
     "(?:正常|正在)?(?:履行|履约|执行|进行)中?|已?生效|在租|已?(?:出租|租赁|承包|发包)中?|存续|已签订?|已?续[签租约]|新签|"
     "未到期|即将到期|欠[租费]|已备案",
     (
-        Ending(
+        EndedStatus(
             ENDED,
             "解除|终止|中止|解约|退租|退包|作废|撤销|已收回|失效|无效|不(?:再)?租了",
             _("导入，记为已经结束，不再收租"),
         ),
-        Ending(
+        EndedStatus(
             ENDED,
             "^(?:到期|期满|过期)$|已(?:到期|期满|过期|结束)|履行完毕",
             _("导入，记为已经结束，不再收租"),
@@ -176,7 +184,7 @@ CONTRACTS = Vocabulary(
     others_before="原合同|前合同|上(?:一)?[份轮期]|原承[租包]|到期|期满|违约则|时$|即$|自动",
     name_field="tenant",
 )
-BY_KIND = {
+VOCABULARY_BY_TYPE = {
     "places": PLACES,
     "people": PEOPLE,
     "units": UNITS,

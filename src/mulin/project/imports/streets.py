@@ -20,22 +20,22 @@ CREDIT = "© OpenStreetMap contributors"
 HOUSES = ("building",)
 
 
-def add_parser(commands: Any) -> None:
+def add_streets_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("streets", help="ways, shops, buildings of a map (.osm.pbf)")
     one.add_argument("file", type=Path)
     one.add_argument("--name", default="", help="of the street, where none is registered yet")
     one.add_argument("--code", default="JD", help="of that street: capital letters")
     one.add_argument("--dry-run", action="store_true", help="read only")
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_import_streets_command)
 
 
-def _say(text: str) -> None:
+def _print_progress(text: str) -> None:
     if sys.stderr.isatty():
         sys.stderr.write(f"\r{text}\033[K")
         sys.stderr.flush()
 
 
-def run(args: argparse.Namespace) -> int:
+def run_import_streets_command(args: argparse.Namespace) -> int:
     """Import an OpenStreetMap file; return 0, or 2 if it is unreadable, in which case nothing is stored."""
     prepare()
     from django.utils import timezone  # noqa: PLC0415
@@ -44,33 +44,33 @@ def run(args: argparse.Namespace) -> int:
     from mulin.engines import reach  # noqa: PLC0415
 
     try:
-        raw = reach.read_osm(args.file, progress=lambda ways: _say(f"已读 {ways} 条路"))
-        found = list(_features(args.file))
-        _say("")
+        raw = reach.read_osm(args.file, progress=lambda ways: _print_progress(f"已读 {ways} 条路"))
+        found = list(_read_map_features(args.file))
+        _print_progress("")
         if args.dry_run:
             sys.stdout.write(f"试读，什么也没有存：{len(raw.flags)} 条路，{len(found)} 处地方和楼\n")
             return 0
-        ways, places, houses = bring_in(raw, found, args, now=timezone.now())
+        ways, places, houses = import_map_data(raw, found, args, now=timezone.now())
     except (reach.ReachError, Refusal) as bad:
-        _say("")
+        _print_progress("")
         sys.stdout.write(f"读不了：{bad}\n")
         return 2
     sys.stdout.write(f"存好了：{ways} 条路，新 {places} 处设施，新 {houses} 幢楼。到 /nearby/ 看走得到什么。\n")
     return 0
 
 
-def _features(path: Path) -> Iterable[Any]:
+def _read_map_features(path: Path) -> Iterable[Any]:
     from mulin.apps.nearby.rules import tags  # noqa: PLC0415
     from mulin.engines import reach  # noqa: PLC0415
 
     for number, one in enumerate(reach.read_features(path, (*tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
-            _say(f"已看 {number} 处")
+            _print_progress(f"已看 {number} 处")
         if tags.get_need_from_tags(one.tags) or tags.is_residential_building(one.tags):
             yield one
 
 
-def bring_in(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datetime) -> tuple[int, int, int]:
+def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datetime) -> tuple[int, int, int]:
     """Import a map in one transaction; return the counts of roads, new facilities and new buildings."""
     from django.db import transaction  # noqa: PLC0415
 
@@ -80,14 +80,14 @@ def bring_in(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datet
 
     source = f"OpenStreetMap，{args.file.name}"
     with transaction.atomic():
-        place = find_subdistrict() or _street(args, now)
-        houses = _houses([one for one in found if "building" in one.tags], now)
+        place = find_subdistrict() or _create_initial_street(args, now)
+        houses = _import_buildings([one for one in found if "building" in one.tags], now)
         survey = save_walking_network(raw=raw, source=source, credit=CREDIT, place=place, by=SYSTEM, now=now)
-        places = _facilities(found, source, now)
+        places = _import_facilities(found, source, now)
     return survey.ways, places, houses
 
 
-def _street(args: argparse.Namespace, now: datetime) -> Any:
+def _create_initial_street(args: argparse.Namespace, now: datetime) -> Any:
     """Create a sub-district with one community, both named after the map, to start an installation."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.actions import add_place  # noqa: PLC0415
@@ -102,14 +102,14 @@ def _street(args: argparse.Namespace, now: datetime) -> Any:
     return made
 
 
-def _near(homes: list[Any], lon7: int, lat7: int) -> Any:
+def _find_nearest_community(homes: list[Any], lon7: int, lat7: int) -> Any:
     """Return the community nearest to a point, or the first one if none has a position."""
     known = [home for home in homes if home.lon_e7 is not None]
     far = lambda home: (home.lon_e7 - lon7) ** 2 + (home.lat_e7 - lat7) ** 2  # noqa: E731
     return min(known, key=far) if known else homes[0]
 
 
-def _houses(found: list[Any], now: datetime) -> int:
+def _import_buildings(found: list[Any], now: datetime) -> int:
     from mulin.apps.nearby.rules import tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.many import bulk_create_places  # noqa: PLC0415
@@ -123,7 +123,7 @@ def _houses(found: list[Any], now: datetime) -> int:
     for one in found:
         if not tags.is_residential_building(one.tags):
             continue
-        home = _near(homes, one.lon7, one.lat7)
+        home = _find_nearest_community(homes, one.lon7, one.lat7)
         count[home.path] += 1
         code = str(count[home.path])
         written = one.tags.get("name") or " ".join(
@@ -139,7 +139,7 @@ def _houses(found: list[Any], now: datetime) -> int:
     return len(rows)
 
 
-def _facilities(found: list[Any], source: str, now: datetime) -> int:
+def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     from mulin.apps.nearby.actions.facilities import import_facilities  # noqa: PLC0415
     from mulin.apps.nearby.rules import tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
@@ -153,7 +153,7 @@ def _facilities(found: list[Any], source: str, now: datetime) -> int:
         need = tags.get_need_from_tags(one.tags)
         if need not in called:
             continue
-        home = _near(homes, one.lon7, one.lat7)
+        home = _find_nearest_community(homes, one.lon7, one.lat7)
         rows[home.path].append(
             Facility(
                 need=need,

@@ -12,19 +12,19 @@ from itertools import accumulate
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
-from mulin.project.imports.quantities import Measure, quantity_columns, unit_code
-from mulin.project.imports.questions import Draft, Question
-from mulin.project.spreadsheet import Line
-from mulin.project.spreadsheet.entries import named_total
+from mulin.project.imports.quantities import Measure, format_unit_key, list_quantity_columns
+from mulin.project.imports.questions import ImportDraft, ImportQuestion
+from mulin.project.spreadsheet import SheetRow
+from mulin.project.spreadsheet.entries import is_labelled_total
 
 KEY = "total:"
-MOST_NAMED = 3
+MAX_DIFFERENCES_SHOWN = 3
 _ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")
 
 
-def set_totals_apart(draft: Draft) -> None:
+def separate_total_rows(draft: ImportDraft) -> None:
     """Treat every row labelled as a total (合计) as one, whatever else it holds; no asset or shop has that name."""
-    more = {line.number: line for line in draft.sheet.lines if named_total(line)}
+    more = {line.number: line for line in draft.sheet.lines if is_labelled_total(line)}
     if more:
         lines = tuple(line for line in draft.sheet.lines if line.number not in more)
         totals = tuple(sorted([*draft.sheet.totals, *more.values()], key=lambda line: line.number))
@@ -33,17 +33,17 @@ def set_totals_apart(draft: Draft) -> None:
         draft.add_note(_("合计没有当作名单里的一条：%(lines)s。") % {"lines": named})
 
 
-class Sums:
+class CandidateSums:
     """The sums that a total row may stand for: the whole list, or the rows up to or from another total."""
 
-    def __init__(self, values: Mapping[int, int], totals: Sequence[Line], slack: int = 0) -> None:
+    def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
         numbers, running = list(values), [0, *accumulate(values.values())]
         self.whole, self._slack = running[-1], slack
         self._above = {total.number: running[bisect_left(numbers, total.number)] for total in totals}
         self._marks = [0, *self._above.values(), self.whole]
         self._part = {number: above - self._marks[at] for at, (number, above) in enumerate(self._above.items())}
 
-    def matches_total(self, total: Line, written: int) -> bool:
+    def matches_total(self, total: SheetRow, written: int) -> bool:
         """Return whether a written total equals one of the candidate sums."""
         here = self._above[total.number]
         if not written:
@@ -54,7 +54,7 @@ class Sums:
             or self._is_section_boundary(here + written)
         )
 
-    def get_expected_total(self, total: Line) -> int:
+    def get_expected_total(self, total: SheetRow) -> int:
         """Return the sum to quote against a total row: its section's for a subtotal, else the whole list's."""
         return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.whole
 
@@ -63,27 +63,27 @@ class Sums:
         return at < len(self._marks) and self._marks[at] <= value + self._slack
 
 
-def confirm_totals(draft: Draft) -> None:
+def ask_about_wrong_totals(draft: ImportDraft) -> None:
     """Ask the user to confirm each total that is not the sum of its rows."""
     if not draft.sheet.totals:
         return
-    for code, column, measure in quantity_columns(draft):
+    for code, column, measure in list_quantity_columns(draft):
         head = draft.sheet.head[column]
         unit = draft.asked.get(f"unit:{head}")
         if unit is None or unit.answer:
-            _confirm(draft, head, list(_compare_column(draft, code, measure)))
-    _confirm(draft, "rows", list(_compare_rows(draft)))
+            _ask_to_confirm_differences(draft, head, list(_compare_column_totals(draft, code, measure)))
+    _ask_to_confirm_differences(draft, "rows", list(_compare_row_counts(draft)))
 
 
-def _confirm(draft: Draft, name: str, differences: Sequence[str]) -> None:
+def _ask_to_confirm_differences(draft: ImportDraft, name: str, differences: Sequence[str]) -> None:
     if differences:
-        text = "".join(differences[:MOST_NAMED]) + ("…" if differences[MOST_NAMED:] else "")
+        text = "".join(differences[:MAX_DIFFERENCES_SHOWN]) + ("…" if differences[MAX_DIFFERENCES_SHOWN:] else "")
         advice = _("可能有一行写错了、漏了或者被隐藏了。要改，请改好文件再上传。")
         choices = (("rows", _("核对过了，照各行写的存")),)
-        draft.ask_question(Question(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
+        draft.ask_question(ImportQuestion(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
 
 
-def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
+def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> Iterator[str]:
     """Yield a message for each total of a column that differs from the sum of its rows."""
     column, values, rounded, unread = draft.mapped[code], dict[int, int](), 0, 0
     groups = set()
@@ -96,7 +96,7 @@ def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
             return
         try:
             quantity = measure.read(
-                text or ("1" if code == "count" else "0"), draft.get_row_text(line, unit_code(code))
+                text or ("1" if code == "count" else "0"), draft.get_row_text(line, format_unit_key(code))
             )
         except Refusal:
             unread += bool(text)
@@ -104,9 +104,9 @@ def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
         values[line.number], rounded = quantity.hundredths, rounded + quantity.rounded
     if unread and not values:  # each of these rows goes back with its reason
         return
-    sums = Sums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
+    sums = CandidateSums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
     for total in draft.sheet.totals:
-        readings = _read_total(draft, total, code, measure)
+        readings = _parse_total_candidates(draft, total, code, measure)
         if readings and not any(sums.matches_total(total, written) for written in readings):
             written, added = readings[0], sums.get_expected_total(total)
             said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
@@ -117,12 +117,12 @@ def _compare_column(draft: Draft, code: str, measure: Measure) -> Iterator[str]:
             yield said + (_("有 %(n)s 格没看懂，没有算。") % {"n": unread} if unread else "")
 
 
-def _read_total(draft: Draft, total: Line, code: str, measure: Measure) -> list[int]:
+def _parse_total_candidates(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
     """Return a total's possible values: in its column's or its label's unit, or else in every unit."""
     column, found = draft.mapped[code], []
     text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
     label = next(cell.text for cell in total.cells if cell.text)
-    unit = draft.get_row_text(total, unit_code(code))
+    unit = draft.get_row_text(total, format_unit_key(code))
     units = [unit, *(one for one in measure.units if one in label)] if unit else measure.units or [""]
     for one in units if text else ():
         with suppress(Refusal):
@@ -130,7 +130,7 @@ def _read_total(draft: Draft, total: Line, code: str, measure: Measure) -> list[
     return found
 
 
-def _compare_rows(draft: Draft) -> Iterator[str]:
+def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
     """Yield a message for each count such as 共 35 人 that matches neither the row count nor a column's sum."""
     lines, totals = draft.all_lines, draft.sheet.totals
     counts = {
@@ -139,13 +139,15 @@ def _compare_rows(draft: Draft) -> Iterator[str]:
     }
     if not any(counts.values()):
         return
-    rows = Sums({line.number: 1 for line in lines}, totals)
+    rows = CandidateSums({line.number: 1 for line in lines}, totals)
     every = [rows]
     for column in range(len(draft.sheet.head)):
         cells = [(line.number, line.cells[column]) for line in lines]
         figures = ((number, cell.text.rstrip("人名条家项份处")) for number, cell in cells if cell.group in {0, number})
-        every.append(Sums({n: int(text) for n, text in figures if text.isdecimal() and len(text) < 7}, totals))
-        every.append(Sums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals))
+        every.append(CandidateSums({n: int(text) for n, text in figures if text.isdecimal() and len(text) < 7}, totals))
+        every.append(
+            CandidateSums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals)
+        )
     for total in totals:
         if counts[total.number] and not any(
             sums.matches_total(total, n) for n in counts[total.number] for sums in every

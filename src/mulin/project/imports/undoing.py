@@ -1,6 +1,6 @@
 """Undoing an import row by row; rows that cannot be reverted stay and are reported with a reason.
 
-Changed rows get their old values back first; then created rows are removed, newest first. Each `step`
+Changed rows get their old values back first; then created rows are removed, newest first. Each `undo_next_batch`
 is small and safe to interrupt: a reverted row is removed from the import's record.
 """
 
@@ -24,16 +24,16 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
 from mulin.core.records import vacuum
 from mulin.core.refusals import Refusal
-from mulin.project.imports.journal import Values, check, columns, plain
+from mulin.project.imports.journal import Values, compute_row_checksum, list_tracked_columns, to_json_value
 from mulin.project.imports.models import Changed, Import, Made
-from mulin.project.imports.taking_back import ELSEWHERE, USED, WAYS
+from mulin.project.imports.taking_back import DEFAULT_IN_USE_REASON, IN_USE_REASONS, UNDO_HANDLERS
 
 CHUNK = 500
-LONGEST = 200
+MAX_REASON_LENGTH = 200
 LABEL = re.compile(r"\w+\.\w+")  # of a model; else it is a sentence
-READY = (Import.State.DONE, Import.State.PARTLY)
+UNDOABLE_STATES = (Import.State.DONE, Import.State.PARTLY)
 # columns that say one thing: when one of them was changed since, none goes back
-TOGETHER = (
+LINKED_COLUMNS = (
     {"name", "name_key"},
     {"birth_year", "birth_date"},
     {"place_id", "place_path", "household_id"},
@@ -41,14 +41,14 @@ TOGETHER = (
 )
 
 
-class Stays(NamedTuple):
+class UnrevertedRow(NamedTuple):
     """A row that an undo could not revert, and the reason."""
 
     who: str
     why: str
 
 
-def begin(source: Import, *, by: Viewer, now: datetime) -> bool:
+def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Mark an import as being undone; return False if that has already begun or finished."""
     if by.ref != SYSTEM.ref:
         gate.require_permission(by, "undo", source)
@@ -56,7 +56,7 @@ def begin(source: Import, *, by: Viewer, now: datetime) -> bool:
         row = Import.objects.select_for_update().get(pk=source.pk)
         if row.state == Import.State.WRITING:
             raise Refusal(_("这份名单还在存，等存好了再撤销。"))
-        if row.state not in READY:
+        if row.state not in UNDOABLE_STATES:
             return False
         row.state, row.undone_by, row.undone_at = Import.State.UNDOING, by.ref, now
         row.save(update_fields=["state", "undone_by", "undone_at"])
@@ -65,7 +65,7 @@ def begin(source: Import, *, by: Viewer, now: datetime) -> bool:
     return True
 
 
-def step(source: Import, *, by: Viewer, now: datetime) -> bool:
+def undo_next_batch(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Revert the next batch of an import's rows; when none is left, set the final state and return False."""
     with transaction.atomic():
         row = Import.objects.select_for_update().get(pk=source.pk)
@@ -73,11 +73,11 @@ def step(source: Import, *, by: Viewer, now: datetime) -> bool:
             return False
         changes = list(row.changes.filter(why="").order_by("-pk")[:CHUNK])
         if changes:
-            _restore(changes, by, now)
+            _revert_changed_rows(changes, by, now)
             return True
         made = row.made.filter(tried=False).order_by("-pk").first()
         if made is not None:
-            _remove(made, by, now)
+            _remove_created_batch(made, by, now)
             return True
         left = row.made.exists() or row.changes.exists()
         row.state = Import.State.PARTLY if left else Import.State.UNDONE
@@ -87,35 +87,35 @@ def step(source: Import, *, by: Viewer, now: datetime) -> bool:
     return False
 
 
-def undo(source: Import, *, by: Viewer, now: datetime) -> Import:
+def undo_whole_import(source: Import, *, by: Viewer, now: datetime) -> Import:
     """Undo an import completely, without a background job."""
-    if begin(source, by=by, now=now):
-        while step(source, by=by, now=now):
+    if begin_import_undo(source, by=by, now=now):
+        while undo_next_batch(source, by=by, now=now):
             pass
     source.refresh_from_db()
     return source
 
 
-def _restore(changes: Sequence[Changed], by: Viewer, now: datetime) -> None:
+def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) -> None:
     for label, some in groupby(changes, key=lambda one: one.model):
         mine, model = list(some), apps.get_model(label)
         rows = model._base_manager.select_for_update().in_bulk([one.key for one in mine])  # noqa: SLF001
         for one in mine:
             row = rows.get(one.key)
-            why = _restored(row, one, by, now) if row is not None else ""
+            why = _revert_changed_row(row, one, by, now) if row is not None else ""
             if why:
-                one.why = why[:LONGEST]
+                one.why = why[:MAX_REASON_LENGTH]
                 one.save(update_fields=["why"])
             else:
                 one.delete()
 
 
-def _restored(row: Model, one: Changed, by: Viewer, now: datetime) -> str:
+def _revert_changed_row(row: Model, one: Changed, by: Viewer, now: datetime) -> str:
     """Restore a row's old values where the imported ones still stand; return the reason if any remain."""
     old, new = json.loads(one.old), json.loads(one.new)
     # A column that somebody changed after the import keeps its newer value.
-    since = {name for name in new if plain(getattr(row, name)) != new[name]}
-    for group in TOGETHER:
+    since = {name for name in new if to_json_value(getattr(row, name)) != new[name]}
+    for group in LINKED_COLUMNS:
         since |= group & new.keys() if group & since else set()
     back: Values = {
         name: row._meta.get_field(name).to_python(old[name])  # type: ignore[union-attr]  # noqa: SLF001
@@ -125,7 +125,7 @@ def _restored(row: Model, one: Changed, by: Viewer, now: datetime) -> str:
     try:
         if back:
             with transaction.atomic():
-                WAYS[one.model].restore(row, back, by, now)
+                UNDO_HANDLERS[one.model].restore(row, back, by, now)
     except Http404:
         return _("这里不归您登记")
     except Refusal as refusal:
@@ -133,31 +133,42 @@ def _restored(row: Model, one: Changed, by: Viewer, now: datetime) -> str:
     return _("后来又有人改过") if since else ""
 
 
-def _remove(made: Made, by: Viewer, now: datetime) -> None:
+def _remove_created_batch(made: Made, by: Viewer, now: datetime) -> None:
     listed: dict[int, list[str]] = {int(key): said for key, said in json.loads(made.rows).items()}
     model = apps.get_model(made.model)
     rows = model._base_manager.in_bulk(list(listed))  # noqa: SLF001
-    stay = _touched(rows, listed) if made.model not in JUDGE_THEMSELVES else {}
+    stay = _find_rows_edited_since(rows, listed) if made.model not in SELF_CHECKING_MODELS else {}
     free = [row for key, row in rows.items() if key not in stay]
-    stay |= _removed(made.model, free, by, now)
-    if (made.model, made.source.kind) == DOORS:
+    stay |= _remove_permitted_rows(made.model, free, by, now)
+    if (made.model, made.source.kind) == DOORS_OF_RESIDENT_IMPORT:
         stay = {key: why for key, why in stay.items() if rows[key].kind != "door"}
     if not stay:
         made.delete()
         return
-    made.rows = json.dumps({key: [listed[key][0], why[:LONGEST]] for key, why in stay.items()}, ensure_ascii=False)
+    made.rows = json.dumps(
+        {key: [listed[key][0], why[:MAX_REASON_LENGTH]] for key, why in stay.items()}, ensure_ascii=False
+    )
     made.tried = True
     made.save(update_fields=["rows", "tried"])
 
 
-DOORS = ("places.Place", "people")  # made on the way for residents; where one stays, so does her door
+DOORS_OF_RESIDENT_IMPORT = (
+    "places.Place",
+    "people",
+)  # made on the way for residents; where one stays, so does her door
 # these say themselves whether something was built on them
-JUDGE_THEMSELVES = {"voice.Voice", "collective.Contract", "access.Login", "access.RoleGrant", "people.IdentityNumber"}
+SELF_CHECKING_MODELS = {
+    "voice.Voice",
+    "collective.Contract",
+    "access.Login",
+    "access.RoleGrant",
+    "people.IdentityNumber",
+}
 
 
-def _touched(rows: dict[int, Any], listed: dict[int, list[str]]) -> dict[int, str]:
+def _find_rows_edited_since(rows: dict[int, Any], listed: dict[int, list[str]]) -> dict[int, str]:
     """Return the created rows that somebody has changed since the import, each with a message."""
-    return {key: _("后来又有人改过") for key, row in rows.items() if listed[key][0] not in _list_checks(row)}
+    return {key: _("后来又有人改过") for key, row in rows.items() if listed[key][0] not in _list_row_checksums(row)}
 
 
 # The columns that the check of a person covered before the roll had more. Such imports can still be undone.
@@ -167,29 +178,32 @@ _FIRST_COLUMNS = (
 )  # fmt: skip
 
 
-def _list_checks(row: Model) -> Iterator[str]:
-    names = columns(type(row))
-    yield check(getattr(row, name) for name in names)
+def _list_row_checksums(row: Model) -> Iterator[str]:
+    names = list_tracked_columns(type(row))
+    yield compute_row_checksum(getattr(row, name) for name in names)
     if isinstance(row, Person) and not any(getattr(row, name) for name in names if name not in _FIRST_COLUMNS):
-        yield check(getattr(row, name) for name in _FIRST_COLUMNS)
+        yield compute_row_checksum(getattr(row, name) for name in _FIRST_COLUMNS)
 
 
-def _removed(label: str, rows: list[Any], by: Viewer, now: datetime) -> dict[int, str]:
+def _remove_permitted_rows(label: str, rows: list[Any], by: Viewer, now: datetime) -> dict[int, str]:
     """Remove rows, halving the batch to isolate those the user may not remove; return the rows that stay."""
     if not rows:
         return {}
     try:
         with transaction.atomic():
-            stay = WAYS[label].remove(rows, by, now)
+            stay = UNDO_HANDLERS[label].remove(rows, by, now)
     except Http404:
         if len(rows) == 1:
             return {rows[0].pk: _("这里不归您登记")}
         half = len(rows) // 2
-        return _removed(label, rows[:half], by, now) | _removed(label, rows[half:], by, now)
-    return {key: str(USED.get(why, ELSEWHERE if LABEL.fullmatch(why) else why)) for key, why in stay.items()}
+        return _remove_permitted_rows(label, rows[:half], by, now) | _remove_permitted_rows(label, rows[half:], by, now)
+    return {
+        key: str(IN_USE_REASONS.get(why, DEFAULT_IN_USE_REASON if LABEL.fullmatch(why) else why))
+        for key, why in stay.items()
+    }
 
 
-def stays(source: Import, most: int = 100) -> Iterator[Stays]:
+def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[UnrevertedRow]:
     """Yield the rows that an undo could not revert, under their current names, with the reasons."""
     found: dict[str, dict[int, str]] = {}
     for made in source.made.filter(tried=True).order_by("pk")[:most]:
@@ -201,4 +215,4 @@ def stays(source: Import, most: int = 100) -> Iterator[Stays]:
         keys = list(whys)[:left]
         left -= len(keys)
         for key, row in apps.get_model(label)._base_manager.in_bulk(keys).items():  # noqa: SLF001
-            yield Stays(str(getattr(row, "person", None) or getattr(row, "login", row)), whys[key])
+            yield UnrevertedRow(str(getattr(row, "person", None) or getattr(row, "login", row)), whys[key])

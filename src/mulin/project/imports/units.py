@@ -24,10 +24,10 @@ from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.normal import build_name_key, collapse_whitespace
-from mulin.project.imports.atlas import Atlas
-from mulin.project.imports.journal import Journal
-from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
-from mulin.project.imports.row_numbers import compare_names, find_row_numbers
+from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.project.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import UNITS, Mapped
@@ -44,7 +44,7 @@ _YES, _NO = {"是", "y", "yes", "1", "true", "承接"}, {"否", "n", "no", "0", 
 
 
 @dataclass(frozen=True)
-class _Row:
+class _PendingUnit:
     key: str
     kind: GroupKind
     name: str
@@ -66,16 +66,16 @@ class UnitsImport:
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._community = by, now, community
-        self._atlas = Atlas()
+        self._atlas = PlaceIndex()
         groups = list(Group.objects.all())
         self._by_key = {group.key: group for group in groups}
         self._phones = {group.phone for group in groups}
         self._by_name = {(group.place_path, group.name_key): group for group in groups}
-        self._rows: list[_Row] = []
+        self._rows: list[_PendingUnit] = []
         self._ending: list[Group] = []
         self._seen: set[str] = set()
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._ending, self._seen = [], [], set()
         lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
@@ -85,8 +85,8 @@ class UnitsImport:
         }
         self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
         stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
-        self._another_list = compare_names(names, stored).is_another_list
-        return walk(sheet, UNITS, mapped, self._plan_unit_row, progress)
+        self._another_list = compare_names_by_number(names, stored).is_another_list
+        return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row, progress)
 
     def _resolve_unit_place(self, text: str) -> Place:
         if text:
@@ -108,13 +108,13 @@ class UnitsImport:
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", place.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
 
-    def _plan_unit_row(self, row: Row) -> str:
-        kind = row.parse_field("kind", None, _kind, row.text("kind"))
+    def _plan_unit_row(self, row: ImportRow) -> str:
+        kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
         place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
-        key = row.parse_field("key", "", _key, row.text("key"))
-        answers = row.parse_field("answers", None, _answers, row.text("answers"))
+        key = row.parse_field("key", "", _parse_unit_code, row.text("key"))
+        answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
         if row.faults or kind is None or place is None:
             return ""
         if key in self._row_numbers and not self._is_row_number_unit_code(key, name, phone, place):
@@ -128,7 +128,9 @@ class UnitsImport:
             answers = known.answers if known else kind in RESPONSIBLE_KINDS
         hours = collapse_whitespace(row.text("hours"))[:80] or (known.hours if known else "")
         name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (known.name_en if known else "")
-        unit = _Row(key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known)
+        unit = _PendingUnit(
+            key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known
+        )
         if known is None:
             self._require_edit_permission(place)
             self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
@@ -142,7 +144,7 @@ class UnitsImport:
         self._rows.append(unit)
         return "changed"
 
-    def _plan_unit_dissolution(self, row: Row, known: Group, place: Place) -> str:
+    def _plan_unit_dissolution(self, row: ImportRow, known: Group, place: Place) -> str:
         """Queue a unit's dissolution; refuse one with members or officers, since that could not be undone."""
         if known.ended_on:
             return "same"
@@ -174,7 +176,7 @@ class UnitsImport:
             raise Wrong("key", _("这个代号已经是%(where)s的%(name)s。") % where)
         return known
 
-    def write(self, journal: Journal) -> None:
+    def write(self, journal: ImportJournal) -> None:
         """Save the validated units, all or none."""
         with transaction.atomic():
             journal.track_changes(
@@ -212,7 +214,7 @@ class UnitsImport:
                     )
 
 
-def _kind(text: str) -> GroupKind | None:
+def _parse_unit_kind(text: str) -> GroupKind | None:
     kind = _KINDS.get(build_name_key(text))
     if kind is None:
         labels = _("、").join(str(one.label) for one in GroupKind)
@@ -220,14 +222,14 @@ def _kind(text: str) -> GroupKind | None:
     return kind
 
 
-def _key(text: str) -> str:
+def _parse_unit_code(text: str) -> str:
     kept = collapse_whitespace(text)
     if len(kept) > LONGEST_KEY:
         raise Wrong("key", _("代号最多 %(most)s 个字。") % {"most": LONGEST_KEY})
     return kept
 
 
-def _answers(text: str) -> bool | None:
+def _parse_handles_matters_flag(text: str) -> bool | None:
     said = build_name_key(text)
     if said and said not in _YES | _NO:
         raise Wrong("answers", _("承接事项请写“是”或“否”。"))

@@ -20,14 +20,14 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.submit import get_form_status_code
 from mulin.project.imports import hints, returned, staging
 from mulin.project.imports.forms import UploadForm
-from mulin.project.imports.lists import KINDS, Kind, located
-from mulin.project.imports.plan import Problem
-from mulin.project.spreadsheet import MOST_BYTES, BadTable, WhichSheet, read
+from mulin.project.imports.lists import IMPORT_TYPES, ImportType, with_coordinate_system
+from mulin.project.imports.plan import RowProblem
+from mulin.project.spreadsheet import MOST_BYTES, BadTable, WhichSheet, read_spreadsheet
 
-STEWARD = "access.manage"  # sets the street up, so she is told which role brings in the lists that she may not
+ADMIN_PERMISSION = "access.manage"  # sets the street up, so she is told which role brings in the lists that she may not
 
 
-def _upload(request: Request, kind: Kind) -> HttpResponse:
+def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
     viewer = request.viewer
     may = viewer.can_somewhere(kind.verb)
     if request.method == "POST" and not may:
@@ -37,161 +37,168 @@ def _upload(request: Request, kind: Kind) -> HttpResponse:
         file = form.cleaned_data["file"]
         try:
             data = file.read(MOST_BYTES + 1)
-            read(data, longest=kind.longest)
+            read_spreadsheet(data, longest=kind.longest)
         except WhichSheet:
-            return _keep(request, kind, data, file.name)
+            return _stage_and_redirect(request, kind, data, file.name)
         except BadTable as bad:
             form.add_error("file", str(bad))
         else:
-            return _keep(request, kind, data, file.name)
+            return _stage_and_redirect(request, kind, data, file.name)
     context = {
         "form": form,
         "kind": kind,
         "kinds": [
             other
-            for other in KINDS.values()
+            for other in IMPORT_TYPES.values()
             if may_open_url(reverse(f"imports:{other.code}"), viewer)
             and get_feature_switches().is_enabled_for(f"imports:{other.code}", viewer)
         ],
-        "columns": hints.columns(kind),
+        "columns": hints.list_column_hints(kind),
         "roles": [] if may else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
     }
     return render(request, "imports/upload.html", context, status=get_form_status_code(request))
 
 
-def _keep(request: Request, kind: Kind, data: bytes, name: str | None) -> HttpResponse:
+def _stage_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
     owner, now = request.viewer.ref, timezone.now()
-    return redirect("imports:staged", staging.keep(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid)
+    return redirect(
+        "imports:staged", staging.stage_upload(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid
+    )
 
 
 @declare_page_access(verb="places.edit", post=True)
-def places(request: Request) -> HttpResponse:
+def upload_places(request: Request) -> HttpResponse:
     """Upload a list of places to import."""
-    return _upload(request, KINDS["places"])
+    return _serve_upload_page(request, IMPORT_TYPES["places"])
 
 
-@declare_page_access(verb="people.edit", or_verb=STEWARD, post=True)
-def people(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.edit", or_verb=ADMIN_PERMISSION, post=True)
+def upload_residents(request: Request) -> HttpResponse:
     """Upload a list of residents to import."""
-    return _upload(request, KINDS["people"])
+    return _serve_upload_page(request, IMPORT_TYPES["people"])
 
 
 @declare_page_access(verb="places.edit", post=True)
-def units(request: Request) -> HttpResponse:
+def upload_units(request: Request) -> HttpResponse:
     """Upload a list of units to import."""
-    return _upload(request, KINDS["units"])
+    return _serve_upload_page(request, IMPORT_TYPES["units"])
 
 
-@declare_page_access(verb=STEWARD, post=True)
-def logins(request: Request) -> HttpResponse:
+@declare_page_access(verb=ADMIN_PERMISSION, post=True)
+def upload_accounts(request: Request) -> HttpResponse:
     """Upload a list of accounts to create."""
-    return _upload(request, KINDS["logins"])
+    return _serve_upload_page(request, IMPORT_TYPES["logins"])
 
 
 @declare_page_access(verb="care.work", post=True)
-def helpers(request: Request) -> HttpResponse:
+def upload_helpers(request: Request) -> HttpResponse:
     """Upload the member list of a volunteer team or party branch, to enrol as helpers."""
-    return _upload(request, KINDS["helpers"])
+    return _serve_upload_page(request, IMPORT_TYPES["helpers"])
 
 
 @declare_page_access(verb="care.work", post=True)
-def homes(request: Request) -> HttpResponse:
+def upload_care_needs(request: Request) -> HttpResponse:
     """Upload the signed forms of residents who need a helper."""
-    return _upload(request, KINDS["homes"])
+    return _serve_upload_page(request, IMPORT_TYPES["homes"])
 
 
-@declare_page_access(verb="map.edit", or_verb=STEWARD, post=True)
-def facilities(request: Request) -> HttpResponse:
+@declare_page_access(verb="map.edit", or_verb=ADMIN_PERMISSION, post=True)
+def upload_facilities(request: Request) -> HttpResponse:
     """Upload a list of neighbourhood facilities to import."""
-    return _upload(request, KINDS["facilities"])
+    return _serve_upload_page(request, IMPORT_TYPES["facilities"])
 
 
 @declare_page_access(verb="voice.record", post=True)
-def voices(request: Request) -> HttpResponse:
+def upload_external_reports(request: Request) -> HttpResponse:
     """Upload residents' reports that were received elsewhere, such as by a hotline."""
-    return _upload(request, KINDS["voices"])
+    return _serve_upload_page(request, IMPORT_TYPES["voices"])
 
 
 @declare_page_access(verb="collective.keep", post=True)
-def collective(request: Request, code: str) -> HttpResponse:
+def upload_collective_list(request: Request, code: str) -> HttpResponse:
     """Upload a collective's assets, earlier contracts or members."""
-    return _upload(request, KINDS[code])
+    return _serve_upload_page(request, IMPORT_TYPES[code])
 
 
 @declare_page_access(verb="things.lend", post=True)
-def books(request: Request) -> HttpResponse:
+def upload_books(request: Request) -> HttpResponse:
     """Upload the book list of a reading room."""
-    return _upload(request, KINDS["books"])
+    return _serve_upload_page(request, IMPORT_TYPES["books"])
 
 
-def _template(kind: Kind) -> HttpResponse:
-    response = HttpResponse(build_csv([hints.heads(kind)]), content_type="text/csv; charset=utf-8")
+def _build_template_response(kind: ImportType) -> HttpResponse:
+    response = HttpResponse(build_csv([hints.build_template_headings(kind)]), content_type="text/csv; charset=utf-8")
     return mark_as_download(response, f"{kind.code}.csv", discloses=NOBODY)
 
 
-@declare_page_access(verb="people.edit", or_verb=STEWARD)
-def people_form(request: Request) -> HttpResponse:  # noqa: ARG001
+@declare_page_access(verb="people.edit", or_verb=ADMIN_PERMISSION)
+def download_residents_template(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for residents."""
-    return _template(KINDS["people"])
+    return _build_template_response(IMPORT_TYPES["people"])
 
 
-@declare_page_access(verb="map.edit", or_verb=STEWARD)
-def facilities_form(request: Request) -> HttpResponse:  # noqa: ARG001
+@declare_page_access(verb="map.edit", or_verb=ADMIN_PERMISSION)
+def download_facilities_template(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for facilities."""
-    return _template(KINDS["facilities"])
+    return _build_template_response(IMPORT_TYPES["facilities"])
 
 
 @declare_page_access(verb="things.lend")
-def books_form(request: Request) -> HttpResponse:  # noqa: ARG001
+def download_books_template(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for books."""
-    return _template(KINDS["books"])
+    return _build_template_response(IMPORT_TYPES["books"])
 
 
 @declare_page_access(verb="care.work")
-def care_form(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
+def download_care_template(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for helpers or for care needs."""
     if kind not in {"helpers", "homes"}:
         raise Http404
-    return _template(KINDS[kind])
+    return _build_template_response(IMPORT_TYPES[kind])
 
 
 @declare_page_access(verb="voice.record")
-def voices_form(request: Request) -> HttpResponse:  # noqa: ARG001
+def download_reports_template(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for residents' reports."""
-    return _template(KINDS["voices"])
+    return _build_template_response(IMPORT_TYPES["voices"])
 
 
 @declare_page_access(verb="places.edit", or_verb="collective.keep")
-def form(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
+def download_import_template(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for places, units, accounts or a collective's lists."""
     if kind not in {"places", "units", "logins", "assets", "contracts", "stakes"}:
         raise Http404
-    return _template(KINDS[kind])
+    return _build_template_response(IMPORT_TYPES[kind])
 
 
-def mine(request: Request, uuid: UUID) -> tuple[staging.Staged, Kind]:
+def get_own_upload_or_404(request: Request, uuid: UUID) -> tuple[staging.StagedUpload, ImportType]:
     """Return the user's own staged upload and its import type, or raise Http404."""
     viewer = request.viewer
-    staged = staging.find(uuid, owner=viewer.ref, now=timezone.now())
-    if staged is None or not viewer.can_somewhere(KINDS[staged.kind].verb):
+    staged = staging.find_staged_upload(uuid, owner=viewer.ref, now=timezone.now())
+    if staged is None or not viewer.can_somewhere(IMPORT_TYPES[staged.kind].verb):
         raise Http404
-    return staged, located(KINDS[staged.kind], staged.coordinates)
+    return staged, with_coordinate_system(IMPORT_TYPES[staged.kind], staged.coordinates)
 
 
-def _asked(kind: Kind, problems: Sequence[Problem]) -> list[str]:
+def _list_answer_columns(kind: ImportType, problems: Sequence[RowProblem]) -> list[str]:
     """List the columns, absent from the blank template, that the error messages ask the user to fill in."""
     labels = (str(one.label) for one in kind.fields if not one.offered)
     return [label for label in labels if any(f"“{label}”" in one.what for one in problems)]
 
 
 @declare_page_access(signed_in=True)
-def left_out(request: Request, uuid: UUID) -> HttpResponse:
+def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
     """Download an import's rejected rows with their reasons, to be corrected and uploaded again."""
-    upload, kind = mine(request, uuid)
-    data, problems = upload.data, staging.problems_of(upload.uuid)
-    sheet = returned.without_reasons(read(data, sheet=upload.sheet, longest=kind.longest))
-    file = returned.build(
-        data, sheet, problems, more=_asked(kind, problems), choices=upload.choices, quantities=upload.quantities
+    upload, kind = get_own_upload_or_404(request, uuid)
+    data, problems = upload.data, staging.load_upload_problems(upload.uuid)
+    sheet = returned.strip_reasons_and_examples(read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest))
+    file = returned.build_rejected_rows_file(
+        data,
+        sheet,
+        problems,
+        more=_list_answer_columns(kind, problems),
+        choices=upload.choices,
+        quantities=upload.quantities,
     )
     response = HttpResponse(file.data, content_type=file.kind)
     # These are rows of her own upload that were not stored: Mulin holds nothing on the people in them.
@@ -199,9 +206,9 @@ def left_out(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
-def drop(request: Request, uuid: UUID) -> HttpResponse:
+def discard_upload(request: Request, uuid: UUID) -> HttpResponse:
     """Delete an uploaded list without importing it."""
-    upload, kind = mine(request, uuid)
-    staging.drop(upload.uuid)
+    upload, kind = get_own_upload_or_404(request, uuid)
+    staging.delete_staged_upload(upload.uuid)
     messages.success(request, _("不导入了，上传的文件已经删掉。"))
     return redirect(f"imports:{kind.code}")

@@ -13,19 +13,19 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal
-from mulin.project.imports.atlas import Atlas
+from mulin.project.imports.atlas import PlaceIndex
 from mulin.project.imports.plan import Wrong
 
-SHORTEST = 3  # characters of a name that is one without 社区 behind it
+MIN_SHORT_NAME_LENGTH = 3  # characters of a name that is one without 社区 behind it
 
 
-class Whereabouts:
+class LocationResolver:
     """A resolver of a list's locations; `community` is the fallback place for rows that name none."""
 
     def __init__(self, *, by: Viewer, community: Place | None) -> None:
         self._by, self._otherwise = by, community
         self._doors: dict[tuple[str, str], Place | None] = {}
-        self._atlas = Atlas(doors=False)
+        self._atlas = PlaceIndex(doors=False)
         known = self._atlas.by_path.values()
         self._whole = next((place for place in known if place.kind == Kind.STREET), None)
         self._street = self._whole.name if self._whole else ""
@@ -77,7 +77,7 @@ class Whereabouts:
             return whole[0]
         if self._otherwise is not None and self._otherwise.kind in COMMUNITIES:
             return self._otherwise
-        short = [place for place in self._communities if _is_named(_short(place), text)]
+        short = [place for place in self._communities if _mentions_community(_get_short_name(place), text)]
         if len(short) == 1:
             return short[0]
         if self._otherwise is not None:
@@ -89,15 +89,18 @@ class Whereabouts:
         if community.kind not in COMMUNITIES:
             return None
         rest = text
-        for name in (self._street, community.name, _short(community)):
+        for name in (self._street, community.name, _get_short_name(community)):
             rest = (rest.partition(name)[2] or rest) if name else rest
         return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
 
 
-def _is_named(name: str, text: str) -> bool:
+def _mentions_community(name: str, text: str) -> bool:
     """Return whether a text mentions a community by its short name; the road 和平路 does not mean 和平社区."""
-    return len(name) >= SHORTEST and re.search(rf"{re.escape(name)}(?!东?西?南?北?[路街巷道桥])", text) is not None
+    return (
+        len(name) >= MIN_SHORT_NAME_LENGTH
+        and re.search(rf"{re.escape(name)}(?!东?西?南?北?[路街巷道桥])", text) is not None
+    )
 
 
-def _short(community: Place) -> str:
+def _get_short_name(community: Place) -> str:
     return community.name.removesuffix("社区").removesuffix("村")

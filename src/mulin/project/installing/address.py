@@ -17,7 +17,7 @@ LOCAL_ENDINGS = (".lan", ".local", ".internal", ".home.arpa")
 
 
 @dataclass(frozen=True)
-class Address:
+class SiteAddress:
     """A site's public origin and bind address; `private` means that no public authority would certify it."""
 
     origin: str
@@ -30,30 +30,30 @@ class Address:
         return self.origin.startswith("https:")
 
 
-def read_address(typed: str) -> Address:
+def parse_site_address(typed: str) -> SiteAddress:
     """Parse a typed address: a public name gets HTTPS behind a proxy, and a local address is served directly."""
     text = unicodedata.normalize("NFKC", typed).replace("。", ".").strip()
     try:
         parts = urlsplit(text if "://" in text else f"//{text}")
-        port, [host] = parts.port, addresses.hosts(text)
+        port, [host] = parts.port, addresses.parse_allowed_hosts(text)
     except (ValueError, ImproperlyConfigured) as bad:
-        raise _refuse(typed) from bad
+        raise _build_address_error(typed) from bad
     try:
         number = ip_address(host.strip("[]"))
     except ValueError:
         number = None
     mistyped = number.is_unspecified if number else host.replace(".", "").isdecimal() or host[0] in "*."
     if mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
-        raise _refuse(typed)
+        raise _build_address_error(typed)
     local = not number.is_global if number else "." not in host or host.endswith(LOCAL_ENDINGS)
     if parts.scheme == "https" or not (parts.scheme or local):
         origin = f"https://{host}" + (f":{port}" if port not in {None, 443} else "")
-        return Address(origin, f"127.0.0.1:{PORT + (port == PORT)}", local or number is not None)
+        return SiteAddress(origin, f"127.0.0.1:{PORT + (port == PORT)}", local or number is not None)
     listen = host if number else "127.0.0.1" if host == "localhost" else "0.0.0.0"  # noqa: S104 - a name of the network
-    return Address(f"http://{host}:{port or PORT}", f"{listen}:{port or PORT}", local)
+    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen}:{port or PORT}", local)
 
 
-def _refuse(typed: str) -> NotReady:
+def _build_address_error(typed: str) -> NotReady:
     return NotReady(
         f"网址“{typed}”看不懂，要像 mulin.example.cn 或 192.168.1.20:8000 这样写。\n"
         "Write the address like mulin.example.cn or 192.168.1.20:8000."

@@ -14,19 +14,19 @@ from pathlib import Path
 from typing import Any
 
 from mulin.project import addresses, settings_file, steward
-from mulin.project.installing.address import Address, read_address
-from mulin.project.installing.service_files import write_service
+from mulin.project.installing.address import SiteAddress, parse_site_address
+from mulin.project.installing.service_files import write_service_files
 from mulin.project.ready import NotReady, prepare
 
 THIS_COMPUTER = "127.0.0.1:8000"
-NOT_KEPT = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST")
+UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST")
 NO_NAME = """请写上街道的名称：mulin init --street 百果街道 --address mulin.example.cn
 Name the sub-district with --street, as above."""
 NO_KEY = """这里已经有一套睦邻，但是找不到它的密钥。请放回原来的 mulin.env，或者设好 MULIN_SECRET_KEY。
 An installation lives here, but its key is missing. Put its mulin.env back, or set MULIN_SECRET_KEY."""
 
 
-def add_parser(commands: Any) -> None:
+def add_init_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
     one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district")
     one.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
@@ -35,26 +35,26 @@ def add_parser(commands: Any) -> None:
     one.add_argument("--settings", type=Path, metavar="FILE", help="else ~/.config/mulin/mulin.env")
     one.add_argument("--bind", default="", metavar="HOST:PORT", help="where to listen; else taken from the address")
     one.add_argument("--service", action="store_true", help="also write the files for systemd and Caddy")
-    one.set_defaults(run=run)
+    one.set_defaults(run=run_init_command)
 
 
-def run(args: argparse.Namespace) -> int:
+def run_init_command(args: argparse.Namespace) -> int:
     """Set up whatever is still missing; the settings are written only after the database has been checked."""
-    path = (args.settings or settings_file.find_path()).resolve()
-    with _locked(path.parent):
-        _set_up(args, path)
+    path = (args.settings or settings_file.get_settings_path()).resolve()
+    with _lock_settings_folder(path.parent):
+        _set_up_installation(args, path)
     return 0
 
 
-def _set_up(args: argparse.Namespace, path: Path) -> None:
-    stored = settings_file.read(path)
+def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
+    stored = settings_file.read_settings_file(path)
     if not stored and sys.stdin.isatty():
-        args.street = args.street or _ask("街道的名称 Name of the sub-district: ")
-        args.address = args.address or _ask(f"大家打开的网址 Address that people open [{THIS_COMPUTER}]: ")
-        if not args.service and read_address(args.address or THIS_COMPUTER).https:
-            answer = _ask("写好 systemd 和 Caddy 的文件吗 Write the systemd and Caddy files? [Y/n] ")
+        args.street = args.street or _prompt_operator("街道的名称 Name of the sub-district: ")
+        args.address = args.address or _prompt_operator(f"大家打开的网址 Address that people open [{THIS_COMPUTER}]: ")
+        if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
+            answer = _prompt_operator("写好 systemd 和 Caddy 的文件吗 Write the systemd and Caddy files? [Y/n] ")
             args.service = answer.casefold() in {"", "y", "yes", "是", "好", "要"}
-    values = _choose_values(args, path, stored)
+    values = _merge_settings(args, path, stored)
     had_key = bool(values.get("MULIN_SECRET_KEY"))
     if not had_key:
         values["MULIN_SECRET_KEY"] = secrets.token_urlsafe(64)
@@ -62,13 +62,15 @@ def _set_up(args: argparse.Namespace, path: Path) -> None:
     prepare()
     name, code = _check_database(args, had_key=had_key)
     chosen = {*(["MULIN_HOSTS", "MULIN_HTTPS"] if args.address else []), "MULIN_BIND"}
-    settings_file.write(path, {key: text for key, text in values.items() if key in chosen or not stored.get(key)})
-    _make_tables()
-    _finish(args, path, name, code)
+    settings_file.update_settings_file(
+        path, {key: text for key, text in values.items() if key in chosen or not stored.get(key)}
+    )
+    _create_tables()
+    _finish_installation(args, path, name, code)
 
 
 @contextmanager
-def _locked(folder: Path) -> Iterator[None]:
+def _lock_settings_folder(folder: Path) -> Iterator[None]:
     """Lock the settings folder, so that two `mulin init` runs cannot each generate a secret key."""
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     handle = os.open(folder, os.O_RDONLY)
@@ -79,18 +81,18 @@ def _locked(folder: Path) -> Iterator[None]:
         os.close(handle)
 
 
-def _ask(question: str) -> str:
+def _prompt_operator(question: str) -> str:
     try:
         return input(question).strip()
     except EOFError:
         return ""
 
 
-def _choose_values(args: argparse.Namespace, path: Path, stored: dict[str, str]) -> dict[str, str]:
+def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]) -> dict[str, str]:
     """Merge the settings: command options override the environment, which overrides the file."""
     ours = ("MULIN_", "DATABASE_URL")
     values = stored | {key: text for key, text in os.environ.items() if key.startswith(ours) and text}
-    values = {key: text for key, text in values.items() if not key.startswith(NOT_KEPT)}
+    values = {key: text for key, text in values.items() if not key.startswith(UNSAVED_VARIABLES)}
     if values.setdefault("MULIN_MODE", "production") != "production":
         raise NotReady("mulin init 建的是正式的安装，请去掉 MULIN_MODE。 Unset MULIN_MODE first.")
     shared = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
@@ -102,8 +104,11 @@ def _choose_values(args: argparse.Namespace, path: Path, stored: dict[str, str])
         )
     values["MULIN_HOME"] = str(home.resolve())
     if args.address or not values.get("MULIN_HOSTS"):
-        address = read_address(args.address or THIS_COMPUTER)
-        hosts = [address.origin, *addresses.items(values.get("MULIN_HOSTS", ""))]  # printed addresses stay valid
+        address = parse_site_address(args.address or THIS_COMPUTER)
+        hosts = [
+            address.origin,
+            *addresses.split_setting_list(values.get("MULIN_HOSTS", "")),
+        ]  # printed addresses stay valid
         values["MULIN_HOSTS"], values["MULIN_HTTPS"] = ",".join(dict.fromkeys(hosts)), str(int(address.https))
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
     return values | ({"MULIN_BIND": args.bind} if args.bind else {})
@@ -120,37 +125,37 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
     from mulin.project.backup import unfinished  # noqa: PLC0415
     from mulin.project.serving import obstacles  # noqa: PLC0415
 
-    if unfinished.standing(settings.HOME):
+    if unfinished.has_unfinished_restore(settings.HOME):
         raise NotReady(obstacles.RESTORING)
     streets = Place.objects.filter(kind=Kind.STREET).values_list("name", "code")
     if "places_place" in connection.introspection.table_names() and (known := streets.first()):
-        if why := obstacles.obstacle() or ("" if had_key else NO_KEY):
+        if why := obstacles.find_startup_obstacle() or ("" if had_key else NO_KEY):
             raise NotReady(why)
         if args.street and clean_place_name(args.street) != known[0]:
             raise NotReady(f"这里已经是{known[0]}，什么也没有改。 Another sub-district lives here.")
         return known
-    if why := obstacles.newer() or ("" if args.street.strip() else NO_NAME):
+    if why := obstacles.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
         raise NotReady(why)
     name = clean_place_name(args.street)
     return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(name.removesuffix("办事处")))
 
 
-def _make_tables() -> None:
+def _create_tables() -> None:
     from django.db import connection  # noqa: PLC0415
 
-    from mulin.project.demo.build import make_tables  # noqa: PLC0415
-    from mulin.project.serving.obstacles import behind  # noqa: PLC0415
+    from mulin.project.demo.build import migrate_database  # noqa: PLC0415
+    from mulin.project.serving.obstacles import count_pending_migrations  # noqa: PLC0415
 
-    if not behind():
+    if not count_pending_migrations():
         return
     sys.stderr.write("正在建表…… Making the tables.\n")
     if connection.vendor == "sqlite":
-        make_tables()
+        migrate_database()
     elif subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False).returncode:  # as the tables' owner
         raise NotReady("表没有建成，改好以后再运行一次 mulin init。 The tables were not made; run `mulin init` again.")
 
 
-def _finish(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
+def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
     from django.conf import settings  # noqa: PLC0415
     from django.db import transaction  # noqa: PLC0415
     from django.urls import reverse  # noqa: PLC0415
@@ -159,7 +164,7 @@ def _finish(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
     from mulin.core.access.actions.first_steward import create_first_admin_link  # noqa: PLC0415
 
     with transaction.atomic():
-        street = steward.ensure_street(name, code, timezone.now())
+        street = steward.get_or_create_street(name, code, timezone.now())
         token = create_first_admin_link(now=timezone.now())
     origin = settings.MULIN_ORIGIN
     said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
@@ -167,8 +172,8 @@ def _finish(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
     if not settings.HTTPS:
         said.append("没有用 HTTPS，只适合本机或封闭的内网。 No HTTPS: for this computer or a closed network only.")
     if args.service:
-        address = Address(origin, os.environ.get("MULIN_BIND", THIS_COMPUTER), read_address(origin).private)
-        commands = write_service(home=settings.HOME, settings=path, address=address)
+        address = SiteAddress(origin, os.environ.get("MULIN_BIND", THIS_COMPUTER), parse_site_address(origin).private)
+        commands = write_service_files(home=settings.HOME, settings=path, address=address)
         said += ["\n以 root 身份运行 Run as root:", *(f"  {command}" for command in commands)]
     elif settings.HTTPS:
         said.append("\nHTTPS 要由 Caddy 来接。 HTTPS needs Caddy in front; write its file with: mulin init --service")

@@ -8,13 +8,13 @@ import re
 import sys
 from pathlib import Path
 
-from mulin.project.installing.address import Address
+from mulin.project.installing.address import SiteAddress
 
 PACKAGE = Path(__file__).resolve().parents[2]
 DEPLOY = PACKAGE / "deploy" if (PACKAGE / "deploy").is_dir() else PACKAGE.parents[1] / "deploy"  # wheel, or checkout
 
 
-def render_unit(*, home: Path, settings: Path, address: Address) -> str:
+def render_systemd_unit(*, home: Path, settings: Path, address: SiteAddress) -> str:
     """Render the systemd unit, to be run as the owner of the data folder."""
     owner = home.stat()
     direct = not address.bind.startswith(("127.", "[::1]"))
@@ -36,7 +36,7 @@ def render_unit(*, home: Path, settings: Path, address: Address) -> str:
     return "\n".join(kept) + "\n"
 
 
-def render_caddyfile(address: Address) -> str:
+def render_caddyfile(address: SiteAddress) -> str:
     """Render the Caddyfile; for a private address, Caddy acts as its own certificate authority."""
     text = (DEPLOY / "Caddyfile").read_text(encoding="utf-8")
     head = f"{address.origin} {{" + ("\n\ttls internal" if address.private else "")
@@ -44,11 +44,13 @@ def render_caddyfile(address: Address) -> str:
     return text.replace("reverse_proxy 127.0.0.1:8000", f"reverse_proxy {address.bind}")
 
 
-def write_service(*, home: Path, settings: Path, address: Address) -> list[str]:
+def write_service_files(*, home: Path, settings: Path, address: SiteAddress) -> list[str]:
     """Write the systemd and Caddy files into the home; return the commands with which root installs them."""
     folder = home / "deploy"
     folder.mkdir(exist_ok=True)
-    (folder / "mulin.service").write_text(render_unit(home=home, settings=settings, address=address), encoding="utf-8")
+    (folder / "mulin.service").write_text(
+        render_systemd_unit(home=home, settings=settings, address=address), encoding="utf-8"
+    )
     commands = [
         f"install -b -m 0644 '{folder}/mulin.service' /etc/systemd/system/",
         "systemctl daemon-reload && systemctl enable --now mulin",

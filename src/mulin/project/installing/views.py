@@ -19,10 +19,10 @@ from mulin.core.pages import Request, declare_page_access
 from mulin.core.submit import get_form_status_code, refusal_as_form_error
 from mulin.project.checklist.progress import begin_setup
 
-SLOT = "access.first"
+SESSION_KEY = "access.first"
 
 
-class FirstStewardForm(NewPasswordForm):
+class FirstAdminForm(NewPasswordForm):
     """A form for the first administrator's name, username and password."""
 
     name = forms.CharField(label=_("姓名"), max_length=120)
@@ -33,14 +33,14 @@ class FirstStewardForm(NewPasswordForm):
 @declare_page_access(everybody=True, post=True)
 @sensitive_post_parameters("password", "again")
 @never_cache
-def open_first_login(request: Request) -> HttpResponse:
+def create_first_admin(request: Request) -> HttpResponse:
     """Create the first administrator's account; only a POST uses up the link, so link previews are harmless."""
     if "t" in request.GET:
-        request.session[SLOT] = tokens.compute_macs_for_all_keys(PURPOSE, request.GET["t"])
+        request.session[SESSION_KEY] = tokens.compute_macs_for_all_keys(PURPOSE, request.GET["t"])
         # The redirect takes the token out of the address bar; the session keeps only its MACs.
         return redirect("first-steward")
-    macs, now = request.session.get(SLOT, []), timezone.now()
-    form = FirstStewardForm(request.POST or None) if macs and is_first_admin_link_valid(macs, now=now) else None
+    macs, now = request.session.get(SESSION_KEY, []), timezone.now()
+    form = FirstAdminForm(request.POST or None) if macs and is_first_admin_link_valid(macs, now=now) else None
     if form is not None and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form), transaction.atomic():

@@ -23,13 +23,13 @@ from mulin.core.records import appendonly
 
 BATCH = 1000
 # whoever is signed in signs in again; the search index is built anew from the texts
-LEFT_OUT = frozenset({"django_session", "records_findable"})
+SKIPPED_TABLES = frozenset({"django_session", "records_findable"})
 
-Progress = Callable[[str, int, int], None]
+CopyProgress = Callable[[str, int, int], None]
 
 
 @dataclass(frozen=True)
-class Table:
+class CopiedTable:
     """A copied table's name, row count and hash of all rows."""
 
     name: str
@@ -37,12 +37,12 @@ class Table:
     sha256: str
 
 
-def carried() -> list[type[models.Model]]:
+def list_models_to_copy() -> list[type[models.Model]]:
     """List the models to copy, referenced models first; a cycle is broken where it is met."""
     everyone = [
         model
         for model in apps.get_models(include_auto_created=True)
-        if model._meta.managed and not model._meta.proxy and model._meta.db_table not in LEFT_OUT  # noqa: SLF001
+        if model._meta.managed and not model._meta.proxy and model._meta.db_table not in SKIPPED_TABLES  # noqa: SLF001
     ]
     ordered: list[type[models.Model]] = []
     seen: set[type[models.Model]] = set()
@@ -62,7 +62,7 @@ def carried() -> list[type[models.Model]]:
     return ordered
 
 
-def _plain(value: Any) -> Any:
+def _normalize_for_hash(value: Any) -> Any:
     """Normalise a value so that it hashes the same whichever database it came from."""
     if isinstance(value, datetime):
         return value.astimezone(UTC).isoformat()
@@ -75,32 +75,36 @@ def _plain(value: Any) -> Any:
     return value
 
 
-def read(model: type[models.Model], using: str) -> Iterator[tuple[Any, ...]]:
+def read_table_rows(model: type[models.Model], using: str) -> Iterator[tuple[Any, ...]]:
     """Yield a model's rows in primary key order."""
     names = [one.attname for one in model._meta.concrete_fields]  # noqa: SLF001 - Django's documented options
     rows = model._base_manager.using(using).order_by("pk").values_list(*names)  # noqa: SLF001
     yield from rows.iterator(chunk_size=BATCH)
 
 
-def digest(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
+def hash_table_rows(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
     """Return the number of rows and one hash over all of them.
 
     Examples
     --------
-    >>> digest([(1, "𠮷"), (2, None)])[0]
+    >>> hash_table_rows([(1, "𠮷"), (2, None)])[0]
     2
-    >>> digest([(1, b"a")]) == digest([(1, memoryview(b"a"))])
+    >>> hash_table_rows([(1, b"a")]) == hash_table_rows([(1, memoryview(b"a"))])
     True
     """
     total, count = hashlib.sha256(), 0
     for row in rows:
-        line = json.dumps([_plain(value) for value in row], ensure_ascii=False, sort_keys=True, default=str)
+        line = json.dumps(
+            [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
+        )
         total.update(line.encode("utf-8", "surrogatepass") + b"\n")
         count += 1
     return count, total.hexdigest()
 
 
-def fill(model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str, told: Callable[[int], None]) -> Table:
+def insert_table_rows(
+    model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str, told: Callable[[int], None]
+) -> CopiedTable:
     """Insert rows unchanged, primary keys included, and hash what is written."""
     connection, meta = connections[using], model._meta  # noqa: SLF001 - Django's documented options
     fields = meta.concrete_fields
@@ -118,28 +122,30 @@ def fill(model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str,
                 ],
             )
             for row in some:
-                line = json.dumps([_plain(value) for value in row], ensure_ascii=False, sort_keys=True, default=str)
+                line = json.dumps(
+                    [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
+                )
                 total.update(line.encode("utf-8", "surrogatepass") + b"\n")
             count += len(some)
             told(len(some))
         for reset in connection.ops.sequence_reset_sql(no_style(), [model]):
             cursor.execute(reset)
-    return Table(meta.db_table, count, total.hexdigest())
+    return CopiedTable(meta.db_table, count, total.hexdigest())
 
 
-def empty(using: str) -> None:
+def empty_target_tables(using: str) -> None:
     """Delete the rows that migrations created in the target, since the source supplies them too."""
     connection = connections[using]
     appendonly.remove_append_only_triggers(using)
     with connection.cursor() as cursor:
-        for model in reversed(carried()):
+        for model in reversed(list_models_to_copy()):
             cursor.execute(f"DELETE FROM {connection.ops.quote_name(model._meta.db_table)}")  # noqa: S608, SLF001
     appendonly.install_append_only_triggers(using)
 
 
-def copy(source: str, target: str, progress: Progress) -> list[Table]:
+def copy_all_tables(source: str, target: str, progress: CopyProgress) -> list[CopiedTable]:
     """Copy every table within the caller's transactions; return each table's row count and hash."""
-    every = carried()
+    every = list_models_to_copy()
     size = sum(model._base_manager.using(source).count() for model in every)  # noqa: SLF001
     done, found = 0, []
     for model in every:
@@ -151,16 +157,16 @@ def copy(source: str, target: str, progress: Progress) -> list[Table]:
             progress(name, done, size)
 
         progress(name, done, size)
-        found.append(fill(model, read(model, source), target, report_progress))
+        found.append(insert_table_rows(model, read_table_rows(model, source), target, report_progress))
     return found
 
 
-def differences(tables: Iterable[Table], target: str) -> Iterator[str]:
+def compare_copied_tables(tables: Iterable[CopiedTable], target: str) -> Iterator[str]:
     """Yield a message for each table whose content in the target differs from what was read in the source."""
     wanted = {table.name: table for table in tables}
-    for model in carried():
+    for model in list_models_to_copy():
         table = wanted[model._meta.db_table]  # noqa: SLF001
-        count, sha = digest(read(model, target))
+        count, sha = hash_table_rows(read_table_rows(model, target))
         if count != table.rows:
             yield f"{table.name}：{table.rows} → {count} 行。 rows differ."
         elif sha != table.sha256:

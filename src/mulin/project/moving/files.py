@@ -9,14 +9,14 @@ from mulin.core.records.models import Attachment
 from mulin.core.storage.copying import copy_files
 from mulin.core.storage.filesystem import DurableFileSystemStorage
 from mulin.project.moving import places
-from mulin.project.moving.target import NotMoved, Progress
+from mulin.project.moving.target import MoveProgress, NotMoved
 from mulin.project.server_reports import FOLDER
 from mulin.project.serving import presence
 
 ATTACHMENT = re.compile(r"[0-9a-f]{2}/[0-9a-f]{32}\..*")
 
 
-def move_files(*, into_store: bool, progress: Progress) -> tuple[int, str, str]:
+def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int, str, str]:
     """Copy the installation's files into or out of the object store; return the count, source and target.
 
     Raises
@@ -28,12 +28,12 @@ def move_files(*, into_store: bool, progress: Progress) -> tuple[int, str, str]:
         raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
     store, home = storage.get_storage_backend(), DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
-    if presence.is_of_another_street():
+    if presence.is_store_claimed_by_other():
         raise NotMoved(presence.OTHER_STREET.format(where=store.describe()))
     running = NotMoved("睦邻还在运行，请停下服务再搬。 Mulin is running: stop every server first.")
-    if presence.is_any_running():
+    if presence.is_any_worker_running():
         raise running
-    with places.quiet_source() as still:
+    with places.freeze_source_database() as still:
         wanted = set(Attachment.objects.values_list("path", flat=True))
         names = [
             file.name
@@ -48,5 +48,5 @@ def move_files(*, into_store: bool, progress: Progress) -> tuple[int, str, str]:
             if ATTACHMENT.fullmatch(file.name) and file.name not in wanted:
                 target.delete(file.name)
         if into_store:
-            presence.claim_store()
+            presence.claim_object_store()
     return len(names), source.describe(), target.describe()

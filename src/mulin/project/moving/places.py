@@ -20,10 +20,17 @@ from django.db.migrations.executor import MigrationExecutor
 from mulin.core.records import search, vacuum
 from mulin.project.faults import NO_PRIVILEGE
 from mulin.project.moving import copying, schemas
-from mulin.project.moving.target import HALF, TARGET, NotMoved, Progress, registered, with_schema
+from mulin.project.moving.target import (
+    TARGET,
+    TEMPORARY_SUFFIX,
+    MoveProgress,
+    NotMoved,
+    register_target_connection,
+    replace_url_schema,
+)
 
 
-class Place(Protocol):
+class MoveDestination(Protocol):
     """The protocol of a database that an installation is moved into."""
 
     url: str
@@ -33,7 +40,7 @@ class Place(Protocol):
         """Create an empty temporary destination."""
         ...
 
-    def fill(self, progress: Progress) -> list[copying.Table]:
+    def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy all tables into the temporary destination and verify them."""
         ...
 
@@ -46,7 +53,7 @@ class Place(Protocol):
         ...
 
 
-def place(url: str, schema: str) -> Place:
+def build_move_destination(url: str, schema: str) -> MoveDestination:
     """Build the move destination for a PostgreSQL or SQLite URL.
 
     Raises
@@ -55,11 +62,11 @@ def place(url: str, schema: str) -> Place:
         Neither PostgreSQL nor an SQLite file.
     """
     if url.startswith("sqlite:///"):
-        return SqlitePlace(Path(url.removeprefix("sqlite:///")).resolve())
-    return PostgresPlace(url, schema)
+        return SqliteDestination(Path(url.removeprefix("sqlite:///")).resolve())
+    return PostgresDestination(url, schema)
 
 
-def _fill(entry: dict[str, Any], progress: Progress) -> list[copying.Table]:
+def _copy_and_verify(entry: dict[str, Any], progress: MoveProgress) -> list[copying.CopiedTable]:
     at = ""
 
     def report_progress(name: str, done: int, size: int) -> None:
@@ -67,39 +74,39 @@ def _fill(entry: dict[str, Any], progress: Progress) -> list[copying.Table]:
         at = name
         progress(name, done, size)
 
-    with registered(entry):
+    with register_target_connection(entry):
         try:
             with transaction.atomic(using=TARGET):
-                copying.empty(TARGET)
-                tables = copying.copy("default", TARGET, report_progress)
+                copying.empty_target_tables(TARGET)
+                tables = copying.copy_all_tables("default", TARGET, report_progress)
                 search.rebuild_search_index(using=TARGET, progress=report_progress)
         except (DatabaseError, ValueError) as error:  # a NUL, a number or a text the target has no room for
             raise NotMoved(f"表 {at} 有一行目标库收不下。 A row of {at} does not fit: {error}") from error
-        wrong = list(copying.differences(tables, TARGET))
+        wrong = list(copying.compare_copied_tables(tables, TARGET))
     if wrong:
         raise NotMoved("搬过去的不一样。 What arrived differs.\n" + "\n".join(wrong[:20]))
     return tables
 
 
-class PostgresPlace:
+class PostgresDestination:
     """A PostgreSQL schema as the destination of a move."""
 
     def __init__(self, url: str, schema: str) -> None:
-        from mulin.project.settings import database  # noqa: PLC0415 - its own moment
+        from mulin.project.settings import build_database_settings  # noqa: PLC0415 - its own moment
 
         try:
-            entry = database(url)
+            entry = build_database_settings(url)
         except ImproperlyConfigured as error:
             raise NotMoved(f"看不懂这个地址。 {error}") from error
-        self.schema = schemas.check(schema or schemas.of(entry))
-        self.url = with_schema(url, self.schema)
-        self.half = f"{self.schema}{HALF}"
-        self.working_url = with_schema(url, self.half)
-        self.entry = database(self.working_url)
+        self.schema = schemas.validate_schema_name(schema or schemas.get_configured_schema(entry))
+        self.url = replace_url_schema(url, self.schema)
+        self.half = f"{self.schema}{TEMPORARY_SUFFIX}"
+        self.working_url = replace_url_schema(url, self.half)
+        self.entry = build_database_settings(self.working_url)
 
     @contextmanager
     def _open_target_cursor(self) -> Iterator[Any]:
-        with registered(self.entry):
+        with register_target_connection(self.entry):
             try:
                 with transaction.atomic(using=TARGET), connections[TARGET].cursor() as cursor:
                     yield cursor
@@ -115,19 +122,19 @@ class PostgresPlace:
     def prepare(self) -> None:
         """Create an empty temporary schema, refusing if the final schema is not empty."""
         with self._open_target_cursor() as cursor:
-            if schemas.exists(cursor, self.schema) and not schemas.is_empty(cursor, self.schema):
+            if schemas.schema_exists(cursor, self.schema) and not schemas.is_schema_empty(cursor, self.schema):
                 raise NotMoved(f"schema {self.schema} 里已经有东西，不会覆盖。 The target schema is not empty.")
             cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
             cursor.execute(f'CREATE SCHEMA "{self.half}"')
 
-    def fill(self, progress: Progress) -> list[copying.Table]:
+    def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy all tables into the temporary schema and verify them."""
-        return _fill(self.entry, progress)
+        return _copy_and_verify(self.entry, progress)
 
     def finish(self) -> None:
         """Move the copied data into the final schema in one transaction."""
         with self._open_target_cursor() as cursor:
-            schemas.settle(cursor, source=self.half, target=self.schema)
+            schemas.move_schema_contents(cursor, source=self.half, target=self.schema)
 
     def forget(self) -> None:
         """Drop the temporary schema."""
@@ -135,7 +142,7 @@ class PostgresPlace:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
 
 
-class SqlitePlace:
+class SqliteDestination:
     """A `mulin.sqlite3` file in a new home as the destination of a move."""
 
     def __init__(self, path: Path) -> None:
@@ -154,11 +161,11 @@ class SqlitePlace:
         self.forget()
         self.work.mkdir(mode=0o700, parents=True)
 
-    def fill(self, progress: Progress) -> list[copying.Table]:
+    def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy and verify all tables, then consolidate the database into a single file."""
-        from mulin.project.settings import database  # noqa: PLC0415 - its own moment
+        from mulin.project.settings import build_database_settings  # noqa: PLC0415 - its own moment
 
-        tables = _fill({**database(""), "NAME": self.work / self.path.name}, progress)
+        tables = _copy_and_verify({**build_database_settings(""), "NAME": self.work / self.path.name}, progress)
         vacuum.checkpoint_wal_file(self.work / self.path.name)
         return tables
 
@@ -177,7 +184,7 @@ class SqlitePlace:
 
 
 @contextmanager
-def quiet_source() -> Iterator[Callable[[], bool]]:
+def freeze_source_database() -> Iterator[Callable[[], bool]]:
     """Hold a consistent view of the default database; yield a function that tells whether it is still unchanged.
 
     Raises
@@ -203,7 +210,7 @@ def quiet_source() -> Iterator[Callable[[], bool]]:
         return
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL lock_timeout = '5s'")
-        tables = ", ".join(f'"{model._meta.db_table}"' for model in copying.carried())  # noqa: SLF001
+        tables = ", ".join(f'"{model._meta.db_table}"' for model in copying.list_models_to_copy())  # noqa: SLF001
         try:
             cursor.execute(f"LOCK TABLE {tables} IN SHARE MODE")
         except OperationalError as error:

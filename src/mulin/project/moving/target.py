@@ -9,21 +9,21 @@ from urllib.parse import parse_qsl, urlencode, urlsplit, urlunsplit
 
 from django.db import connections
 
-Progress = Callable[[str, int, int], None]
+MoveProgress = Callable[[str, int, int], None]
 TARGET = "target"
-HALF = "_moving"
+TEMPORARY_SUFFIX = "_moving"
 
 
 class NotMoved(Exception):  # noqa: N818 - named by what it is
     """A failed move; the message gives the reason in Chinese and English."""
 
 
-def with_schema(url: str, schema: str) -> str:
+def replace_url_schema(url: str, schema: str) -> str:
     """Return a PostgreSQL URL with its `schema` parameter replaced.
 
     Examples
     --------
-    >>> with_schema("postgresql://u@h/d?schema=a&host=x", "b")
+    >>> replace_url_schema("postgresql://u@h/d?schema=a&host=x", "b")
     'postgresql://u@h/d?host=x&schema=b'
     """
     parts = urlsplit(url)
@@ -32,7 +32,7 @@ def with_schema(url: str, schema: str) -> str:
 
 
 @contextmanager
-def registered(entry: dict[str, Any]) -> Iterator[None]:
+def register_target_connection(entry: dict[str, Any]) -> Iterator[None]:
     """Add the move's target to Django's database connections for the duration of the block."""
     connections.settings[TARGET] = connections.configure_settings({"default": {}, TARGET: entry})[TARGET]
     try:

@@ -12,10 +12,10 @@ from datetime import datetime, timedelta
 from mulin.core.records.models import Entry
 
 JUMP = timedelta(days=1)
-PATIENCE = timedelta(days=1)  # then the clock is believed: the machine may really have been suspended
+TRUST_AGAIN_AFTER = timedelta(days=1)  # then the clock is believed: the machine may really have been suspended
 
 
-class ClockWatch:
+class ClockJumpDetector:
     """A detector of clock jumps, which compares the wall clock with the machine's uptime."""
 
     def __init__(self) -> None:
@@ -29,7 +29,7 @@ class ClockWatch:
             self.last = max(now, written or now), uptime
         passed = timedelta(seconds=uptime - self.last[1])
         expected = self.last[0] + passed
-        self.jumped = now - expected > JUMP and passed < PATIENCE
+        self.jumped = now - expected > JUMP and passed < TRUST_AGAIN_AFTER
         if not self.jumped:
             self.last = max(now, expected), uptime
         return not self.jumped

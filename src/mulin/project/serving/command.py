@@ -15,44 +15,46 @@ from typing import Any
 from mulin.project.ready import NotReady, prepare
 from mulin.project.serving import sizes, starting, supervisor
 
-BIND = "127.0.0.1:8000"
+DEFAULT_BIND = "127.0.0.1:8000"
 
 
-def add_parser(commands: Any) -> None:
-    """Add the `serve` and `work` subcommands."""
+def add_serving_parsers(commands: Any) -> None:
+    """Add the `run_serve_command` and `run_work_command` subcommands."""
     one: argparse.ArgumentParser = commands.add_parser("serve", help="run it: the web server and the worker")
-    one.add_argument("--bind", default="", metavar="HOST:PORT", help=f"or unix:/path; else MULIN_BIND, or {BIND}")
+    one.add_argument(
+        "--bind", default="", metavar="HOST:PORT", help=f"or unix:/path; else MULIN_BIND, or {DEFAULT_BIND}"
+    )
     one.add_argument("--workers", type=int, default=0, metavar="N", help="web processes; else MULIN_WORKERS")
     one.add_argument("--web-of", type=int, default=0, help=argparse.SUPPRESS)  # the web child of that process
-    one.set_defaults(run=serve)
+    one.set_defaults(run=run_serve_command)
     one = commands.add_parser("work", help="only the worker: does the jobs, and what falls due each minute")
     one.add_argument("--of", type=int, default=0, help=argparse.SUPPRESS)
-    one.set_defaults(run=work)
+    one.set_defaults(run=run_work_command)
 
 
-def _need_address(bind: str) -> None:
+def _require_valid_port(bind: str) -> None:
     """Refuse an invalid port, with which the web server would fail and be restarted endlessly."""
     _host, colon, port = bind.rpartition("]")[2].removeprefix("tcp://").rpartition(":")
     if colon and not bind.startswith(("unix:", "fd:")) and not (port.isdecimal() and int(port) < 2**16):
-        raise NotReady(f"--bind {bind} 看不懂，要像 {BIND} 这样写。 Write --bind like {BIND}.")
+        raise NotReady(f"--bind {bind} 看不懂，要像 {DEFAULT_BIND} 这样写。 Write --bind like {DEFAULT_BIND}.")
 
 
-def _warn(bind: str) -> None:
+def _print_startup_warnings(bind: str) -> None:
     """Warn about unsafe settings and an occupied port, without preventing the start."""
     from mulin.project.checking import environment  # noqa: PLC0415
     from mulin.project.checking.finding import UNSAFE  # noqa: PLC0415
 
-    for one in environment.findings():
+    for one in environment.check_environment():
         if one.level == UNSAFE:
             sys.stderr.write(f"{one}\n")
-    if _taken(bind):
+    if _is_port_in_use(bind):
         sys.stderr.write(
             f"{bind} 上已经有别的程序，等它让出来。看是哪一个：ss -ltnp；换一个端口：--bind\n"
             f"Another program listens on {bind}; waiting for it to go. See `ss -ltnp`, or choose with --bind.\n"
         )
 
 
-def _taken(bind: str) -> bool:
+def _is_port_in_use(bind: str) -> bool:
     """Return whether another program listens on the address; sockets and names are left to the web server."""
     host, _colon, port = bind.rpartition(":")
     with socket.socket() as probe:
@@ -66,25 +68,25 @@ def _taken(bind: str) -> bool:
     return False
 
 
-def serve(args: argparse.Namespace) -> int:
+def run_serve_command(args: argparse.Namespace) -> int:
     """Wait for the database and disk, then keep a web server and a worker running until told to stop."""
-    args.bind = args.bind or os.environ.get("MULIN_BIND") or BIND
-    _need_address(args.bind)
-    workers, threads = args.workers or sizes.workers(), sizes.threads()
+    args.bind = args.bind or os.environ.get("MULIN_BIND") or DEFAULT_BIND
+    _require_valid_port(args.bind)
+    workers, threads = args.workers or sizes.get_web_process_count(), sizes.get_thread_count()
     if workers < 1:
         raise NotReady("--workers 至少是 1。 --workers is at least 1.")
     if args.web_of:
         prepare()
-        from mulin.project.serving.web import Server  # noqa: PLC0415
+        from mulin.project.serving.web import GunicornServer  # noqa: PLC0415
 
-        supervisor.follow_parent(args.web_of)
+        supervisor.exit_with_parent(args.web_of)
         logger = "mulin.project.logs.GunicornLogger"
-        Server(bind=args.bind, name="mulin", workers=workers, threads=threads, logger_class=logger).run()
+        GunicornServer(bind=args.bind, name="mulin", workers=workers, threads=threads, logger_class=logger).run()
         return 0
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))  # the first process of a container has no default for it
-    starting.wait(static=True)
+    starting.wait_until_ready(static=True)
     with suppress(OSError):  # the log may lie on a disk that is full
-        _warn(args.bind)
+        _print_startup_warnings(args.bind)
     if sys.stdout.isatty():
         sys.stdout.write(f"睦邻开在 {args.bind} ，Ctrl-C 停下。 Mulin runs there; Ctrl-C stops it.\n")
     me, this = [sys.executable, "-m", "mulin"], str(os.getpid())
@@ -94,20 +96,20 @@ def serve(args: argparse.Namespace) -> int:
     return os.execv(sys.executable, [sys.executable, "-m", supervisor.__name__, children])  # noqa: S606
 
 
-def work(args: argparse.Namespace) -> int:
+def run_work_command(args: argparse.Namespace) -> int:
     """Run the background worker until told to stop."""
     if args.of:
-        supervisor.follow_parent(args.of)
-    starting.wait(static=False)
+        supervisor.exit_with_parent(args.of)
+    starting.wait_until_ready(static=False)
     from mulin.core import shared_cache  # noqa: PLC0415
     from mulin.project.serving import working  # noqa: PLC0415
-    from mulin.project.serving.presence import Presence  # noqa: PLC0415
+    from mulin.project.serving.presence import WorkerPresence  # noqa: PLC0415
 
     shared_cache.listen_for_drops()
-    presence = Presence()
+    presence = WorkerPresence()
     if conflict := presence.join():
         sys.stderr.write(f"{conflict}\n")
         return supervisor.STOP_ALL if args.of else 2
-    stop = working.stop_on_signals()
-    working.work(stop, presence)
+    stop = working.install_stop_handlers()
+    working.run_worker_loop(stop, presence)
     return 0

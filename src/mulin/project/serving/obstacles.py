@@ -28,7 +28,7 @@ NEWER = """数据库已经被更新的版本升级过（{step}），这个旧版
 A newer version has migrated this database ({step}). Install it again, or restore a backup from before the upgrade."""
 
 
-def newer() -> str:
+def check_unknown_migrations() -> str:
     """Return an error message if the database has migrations that this version does not know, else ""."""
     loader = MigrationLoader(connection)
     known = {*loader.disk_migrations, *(old for one in loader.disk_migrations.values() for old in one.replaces)}
@@ -37,37 +37,37 @@ def newer() -> str:
     return NEWER.format(step=".".join(unknown[0])) if unknown else ""
 
 
-def behind() -> int:
+def count_pending_migrations() -> int:
     """Count the migrations not yet applied to the database."""
     executor = MigrationExecutor(connection)
     return len(executor.migration_plan(executor.loader.graph.leaf_nodes()))
 
 
-def of_database() -> str:
+def diagnose_database() -> str:
     """Return a message on why the database is unusable, or "" if it is fine."""
     try:
-        if unfinished.standing(settings.HOME):
+        if unfinished.has_unfinished_restore(settings.HOME):
             return RESTORING
         if not MigrationRecorder(connection).has_table():
             return EMPTY
-        if why := newer():
+        if why := check_unknown_migrations():
             return why
-        steps = behind()
+        steps = count_pending_migrations()
     except DatabaseError as error:
-        return faults.of_database(error)
+        return faults.explain_database_error(error)
     return BEHIND.format(n=steps) if steps else ""
 
 
-def explain(fault: Error) -> str:
+def diagnose_database_error(fault: Error) -> str:
     """Explain a database error from the error or the database's state; return "" if it is a program bug."""
     # Django raises its own error while it handles the refusal to make the table of migrations
     for one in (fault, fault.__context__):
-        if one and (said := faults.of_database(one)) != faults.UNREACHABLE:
+        if one and (said := faults.explain_database_error(one)) != faults.UNREACHABLE:
             return said
-    return of_database() or (faults.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else "")
+    return diagnose_database() or (faults.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else "")
 
 
-def obstacle() -> str:
+def find_startup_obstacle() -> str:
     """Return the first reason why the server must not start, or "" if there is none."""
     from mulin.project.demo import build  # noqa: PLC0415 - pictures and stories, wanted only here
 
@@ -76,8 +76,10 @@ def obstacle() -> str:
     if not settings.ALLOWED_HOSTS:
         return NO_HOSTS
     try:
-        if unfinished.standing(settings.HOME):  # before anything else is asked: asking SQLite makes the file
+        if unfinished.has_unfinished_restore(
+            settings.HOME
+        ):  # before anything else is asked: asking SQLite makes the file
             return RESTORING
-        return newer() or (DEMO if build.standing() is not None else of_database())
+        return check_unknown_migrations() or (DEMO if build.find_installed_demo() is not None else diagnose_database())
     except DatabaseError as error:
-        return faults.of_database(error)
+        return faults.explain_database_error(error)

@@ -10,12 +10,12 @@ from time import sleep
 from mulin.project import faults
 from mulin.project.ready import NotReady, prepare
 
-PAUSE = 2  # seconds between two tries
+RETRY_SECONDS = 2  # seconds between two tries
 REMINDER = 150  # tries after which the same cause is logged again
 WAITING = "睦邻等着，好了自己会起来。 Mulin waits, and starts by itself once this is over."
 
 
-def wait(*, static: bool) -> None:
+def wait_until_ready(*, static: bool) -> None:
     """Block until the database is usable and, if requested, the static files are collected.
 
     Raises
@@ -25,37 +25,37 @@ def wait(*, static: bool) -> None:
     """
     said = ""
     for attempt in count():
-        why = _try(static=static)
+        why = _attempt_startup(static=static)
         if not why:
             return
-        if why not in faults.PASSING:
+        if why not in faults.TRANSIENT_ERRORS:
             raise NotReady(why)
         if why != said or attempt % REMINDER == 0:
             with suppress(OSError):  # the log may lie on the disk that is full
                 sys.stderr.write(f"{why}\n{WAITING}\n")
         said = why
-        sleep(PAUSE)
+        sleep(RETRY_SECONDS)
 
 
-def _try(*, static: bool) -> str:
+def _attempt_startup(*, static: bool) -> str:
     try:
         prepare()
         from django.db import connections  # noqa: PLC0415
 
-        from mulin.project.serving.obstacles import obstacle  # noqa: PLC0415
+        from mulin.project.serving.obstacles import find_startup_obstacle  # noqa: PLC0415
 
-        why = obstacle() or _check_sharing(peers=static)
+        why = find_startup_obstacle() or _check_shared_storage(peers=static)
         connections.close_all()
         if static and not why:
             _collect_static()
     except (OSError, NotReady) as error:
-        if not faults.disk_is_full(error):
+        if not faults.is_disk_full_error(error):
             raise
-        return faults.FULL
+        return faults.DISK_FULL
     return why
 
 
-def _check_sharing(*, peers: bool) -> str:
+def _check_shared_storage(*, peers: bool) -> str:
     """Check the storage and, with `peers`, other servers; the worker checks those itself while joining."""
     from django.db import DatabaseError  # noqa: PLC0415
 
@@ -63,11 +63,11 @@ def _check_sharing(*, peers: bool) -> str:
     from mulin.project.serving import presence  # noqa: PLC0415
 
     try:
-        return presence.check_storage() or (presence.find_conflict() if peers else "")
+        return presence.check_storage_matches_database() or (presence.find_server_conflict() if peers else "")
     except StorageUnavailable as error:
-        return faults.of_storage(error)
+        return faults.explain_storage_error(error)
     except DatabaseError as error:
-        return faults.of_database(error)
+        return faults.explain_database_error(error)
 
 
 def _collect_static() -> None:

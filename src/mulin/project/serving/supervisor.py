@@ -16,8 +16,8 @@ from dataclasses import dataclass
 
 from mulin.project.log_format import JsonFormatter
 
-LOOK = 0.2  # seconds between two looks at the children
-WELL = 60.0  # seconds after which a child counts as well
+POLL_SECONDS = 0.2  # seconds between two looks at the children
+HEALTHY_AFTER_SECONDS = 60.0  # seconds after which a child counts as well
 LONGEST_PAUSE = 10.0  # what keeps dying costs a start each time; what is mended is back soon
 GRACE = 40.0  # seconds for everything to end
 STOP_ALL = 78  # the status of a child that found this server must not run (EX_CONFIG)
@@ -26,7 +26,7 @@ log = logging.getLogger("mulin.project.serving.supervisor")  # also when it runs
 
 
 @dataclass
-class Child:
+class SupervisedProcess:
     """A child process that the supervisor keeps running."""
 
     command: Sequence[str]
@@ -51,7 +51,9 @@ class Child:
         if status == STOP_ALL:
             self.process, self.refused = None, True
             return
-        self.pause = 1.0 if now - self.began >= WELL or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
+        self.pause = (
+            1.0 if now - self.began >= HEALTHY_AFTER_SECONDS or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
+        )
         self.process, self.due = None, now + self.pause
         log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))
 
@@ -61,28 +63,28 @@ class Child:
             self.process.send_signal(number)
 
 
-def keep(commands: Sequence[Sequence[str]]) -> int:
+def supervise_processes(commands: Sequence[Sequence[str]]) -> int:
     """Keep one process per command alive until SIGTERM or SIGINT, then stop them; return 0 if all end cleanly."""
     stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: stop.set())
-    children = [Child(command) for command in commands]
+    children = [SupervisedProcess(command) for command in commands]
     while not stop.is_set() and not any(child.refused for child in children):
         for child in children:
             child.poll_or_start(time.monotonic())
-        stop.wait(LOOK)
+        stop.wait(POLL_SECONDS)
     for child in children:
         child.schedule_restart_if_dead(time.monotonic())  # one that died since the last look did not fail to end
         child.send_signal(signal.SIGTERM)
     until = time.monotonic() + GRACE
-    statuses = [_ended(child, until) for child in children]
+    statuses = [_wait_or_kill(child, until) for child in children]
     if any(child.refused for child in children):
         return 2
     # ended by the signal itself: it had only just been started and held nothing yet
     return 0 if all(status in {0, -signal.SIGTERM} for status in statuses) else 1
 
 
-def _ended(child: Child, until: float) -> int:
+def _wait_or_kill(child: SupervisedProcess, until: float) -> int:
     if child.process is None:
         return 0
     try:
@@ -92,7 +94,7 @@ def _ended(child: Child, until: float) -> int:
         return child.process.wait()
 
 
-def follow_parent(parent: int) -> None:
+def exit_with_parent(parent: int) -> None:
     """Make this process exit with its parent, even a killed one; an orphan would keep the port."""
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
@@ -104,4 +106,4 @@ if __name__ == "__main__":  # `mulin serve` becomes this once it has checked the
     handler = logging.StreamHandler()
     handler.setFormatter(JsonFormatter())
     log.addHandler(handler)
-    raise SystemExit(keep(json.loads(sys.argv[1])))
+    raise SystemExit(supervise_processes(json.loads(sys.argv[1])))

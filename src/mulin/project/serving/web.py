@@ -10,13 +10,13 @@ from django.conf import settings
 from gunicorn.app.base import BaseApplication  # type: ignore[import-untyped]
 
 from mulin.core import shared_cache
-from mulin.project.ready import load_libraries
+from mulin.project.ready import preload_slow_libraries
 from mulin.project.serving.sizes import THREADS
 
-DRAIN = 30  # seconds in which requests under way may end
+GRACEFUL_TIMEOUT = 30  # seconds in which requests under way may end
 
 
-class Server(BaseApplication):  # type: ignore[misc]
+class GunicornServer(BaseApplication):  # type: ignore[misc]
     """The project's Gunicorn application.
 
     It writes no access log of its own: Gunicorn's would hold the full URL, including search terms and the
@@ -30,7 +30,7 @@ class Server(BaseApplication):  # type: ignore[misc]
             "workers": workers,
             "threads": THREADS,
             "worker_class": "gthread",
-            "graceful_timeout": DRAIN,
+            "graceful_timeout": GRACEFUL_TIMEOUT,
             "timeout": 60,
             "preload_app": True,
             "loglevel": "warning",
@@ -52,7 +52,7 @@ class Server(BaseApplication):  # type: ignore[misc]
         # The views and their libraries are loaded before the fork and kept from the collector, which would write to
         # their pages: so all web processes share one copy.
         import_module(settings.ROOT_URLCONF)
-        load_libraries()
+        preload_slow_libraries()
         shared_cache.listen_for_drops()
         gc.freeze()
         return application

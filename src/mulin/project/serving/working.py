@@ -18,49 +18,49 @@ from mulin.core.records import vacuum
 from mulin.core.storage import StorageUnavailable
 from mulin.project import server_reports
 from mulin.project.backup import status
-from mulin.project.backup.following import follow_other_servers
+from mulin.project.backup.following import refresh_local_backup_keys
 from mulin.project.backup.refusals import Unusable
-from mulin.project.serving.clock import ClockWatch
-from mulin.project.serving.presence import Presence
-from mulin.project.tick import tick
-from mulin.project.upkeep.alerts import Alerts
-from mulin.project.upkeep.facts import SIGN
+from mulin.project.serving.clock import ClockJumpDetector
+from mulin.project.serving.presence import WorkerPresence
+from mulin.project.tick import run_minute_tick
+from mulin.project.upkeep.alerts import AlertSender
+from mulin.project.upkeep.facts import HEARTBEAT_FILE
 
 MINUTE = 60
-IDLE = 0.5  # seconds between two looks for work
-PATIENCE = 10.0  # seconds in which a step under way may end
-TROUBLE = 5.0  # seconds of rest when the database does not answer
+IDLE_SECONDS = 0.5  # seconds between two looks for work
+STOP_GRACE_SECONDS = 10.0  # seconds in which a step under way may end
+ERROR_BACKOFF_SECONDS = 5.0  # seconds of rest when the database does not answer
 log = logging.getLogger(__name__)
 
 
-def work(stop: threading.Event, presence: Presence | None = None) -> None:
+def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = None) -> None:
     """Run jobs until `stop` is set; a running job finishes its step and is handed to the next worker.
 
     Errors are logged and the work is retried: a worker ends only when it is told to.
     """
-    ticked, clock, alerts = -float(MINUTE), ClockWatch(), Alerts()
+    ticked, clock, alerts = -float(MINUTE), ClockJumpDetector(), AlertSender()
     while not stop.is_set():
         if time.monotonic() - ticked >= MINUTE:
             ticked = time.monotonic()
-            _tick(clock)
+            _tick_if_clock_trusted(clock)
             if presence:
-                _meet_others(presence, clock)
-            _alert(alerts, clock)
+                _sync_with_other_servers(presence, clock)
+            _send_due_alerts(alerts, clock)
         try:
             shared_cache.apply_pending_invalidations()
-            rest = IDLE if run_next_job(timezone.now, stop.is_set) is None else 0
+            rest = IDLE_SECONDS if run_next_job(timezone.now, stop.is_set) is None else 0
         except Stopped:
             break
         except Exception:
             log.exception("taking a job failed")
             connections.close_all()
-            rest = TROUBLE
+            rest = ERROR_BACKOFF_SECONDS
         stop.wait(rest)
     signal.setitimer(signal.ITIMER_REAL, 0)
     connections.close_all()
 
 
-def _meet_others(presence: Presence, clock: ClockWatch) -> None:
+def _sync_with_other_servers(presence: WorkerPresence, clock: ClockJumpDetector) -> None:
     """Publish this server's presence and backup status, and follow the other servers' backups."""
     try:
         now = timezone.now()
@@ -70,7 +70,7 @@ def _meet_others(presence: Presence, clock: ClockWatch) -> None:
             server_reports.publish_server_report(now, worked_at=now.isoformat(), conflict=bool(conflict))
             status.publish_backup_status(now)
             if not clock.jumped:
-                follow_other_servers(now)
+                refresh_local_backup_keys(now)
     except Stopped:
         log.info("stopped while the other servers were looked at")
     except (StorageUnavailable, Unusable, OSError) as error:
@@ -80,7 +80,7 @@ def _meet_others(presence: Presence, clock: ClockWatch) -> None:
         connections.close_all()
 
 
-def _alert(alerts: Alerts, clock: ClockWatch) -> None:
+def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
     try:
         alerts.send_due_alerts(timezone.now(), clock_jumped=clock.jumped)
     except Stopped:
@@ -90,12 +90,12 @@ def _alert(alerts: Alerts, clock: ClockWatch) -> None:
         connections.close_all()
 
 
-def _tick(clock: ClockWatch) -> None:
+def _tick_if_clock_trusted(clock: ClockJumpDetector) -> None:
     try:
         now = timezone.now()
         if clock.is_clock_trusted(now, uptime=time.monotonic()):
-            (settings.HOME / SIGN).touch()
-            tick(now)
+            (settings.HOME / HEARTBEAT_FILE).touch()
+            run_minute_tick(now)
         else:
             log.error("the clock jumped ahead, so deadlines wait: set it right, or restart Mulin if it is right")
         vacuum.checkpoint_database_wal()
@@ -106,7 +106,7 @@ def _tick(clock: ClockWatch) -> None:
         connections.close_all()
 
 
-def stop_on_signals() -> threading.Event:
+def install_stop_handlers() -> threading.Event:
     """Return an event that SIGTERM and SIGINT set.
 
     A job in a long computation is interrupted a little later, wherever it is: its uncommitted work is
@@ -116,7 +116,7 @@ def stop_on_signals() -> threading.Event:
 
     def request_stop(*_: object) -> None:
         stop.set()
-        signal.setitimer(signal.ITIMER_REAL, PATIENCE)
+        signal.setitimer(signal.ITIMER_REAL, STOP_GRACE_SECONDS)
 
     def interrupt_job(*_: object) -> None:
         raise Stopped
@@ -127,8 +127,8 @@ def stop_on_signals() -> threading.Event:
     return stop
 
 
-def begin(*_: object) -> threading.Event:
+def start_worker_thread(*_: object) -> threading.Event:
     """Start a worker in a thread of this process, for the demo; return the event that stops it."""
     stop = threading.Event()
-    threading.Thread(target=work, args=(stop,), name="worker", daemon=True).start()
+    threading.Thread(target=run_worker_loop, args=(stop,), name="worker", daemon=True).start()
     return stop

@@ -6,12 +6,12 @@ from mulin.project.spreadsheet.reading import (
     ALL_ROWS,
     LONGEST_CELL,
     MOST_BYTES,
-    list_sheets,
-    read,
-    sheets,
-    texts,
+    extract_all_cell_texts,
+    list_importable_sheets,
+    list_visible_sheets,
+    read_spreadsheet,
 )
-from mulin.project.spreadsheet.table import BadTable, Cell, Line, Sheet, WhichSheet
+from mulin.project.spreadsheet.table import BadTable, Sheet, SheetCell, SheetRow, WhichSheet
 
 __all__ = [
     "ALL_BYTES",
@@ -20,12 +20,12 @@ __all__ = [
     "LONGEST_CELL",
     "MOST_BYTES",
     "BadTable",
-    "Cell",
-    "Line",
     "Sheet",
+    "SheetCell",
+    "SheetRow",
     "WhichSheet",
-    "list_sheets",
-    "read",
-    "sheets",
-    "texts",
+    "extract_all_cell_texts",
+    "list_importable_sheets",
+    "list_visible_sheets",
+    "read_spreadsheet",
 ]

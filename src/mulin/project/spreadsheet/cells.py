@@ -9,16 +9,16 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.project.spreadsheet.table import Cell
+from mulin.project.spreadsheet.table import SheetCell
 
-EMPTY = Cell("")
+EMPTY = SheetCell("")
 # blanks, and marks nobody sees that come along when a number is copied out of a phone's contacts
 _ENDS = (
     " \t\r\n\v\f\x00\x1c\x1d\x1e\x1f\x85\xa0\u2002\u2003\u2009\u3000"
     "\u200b\u200c\u200d\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\ufeff"
 )
 _ERROR = re.compile(r"#(N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|CALC!|GETTING_DATA)")
-_APART = re.compile("[\u0300-\u036f]")
+_COMBINING_MARKS = re.compile("[\u0300-\u036f]")
 _WIDTH = re.compile(r"#{4,}")
 _SCIENTIFIC = re.compile(r"([1-9])(?:\.(\d+))?E\+(\d{2,3})")
 _QUOTED = re.compile(r'="([^"]*)"')  # how exports keep a spreadsheet from reading a number
@@ -41,7 +41,7 @@ CHINESE_FORMATS = (
 LONGEST_NUMBER = 10**15  # spreadsheets keep 15 digits
 
 
-def format_of(number: int, own: str = "") -> str:
+def resolve_number_format(number: int, own: str = "") -> str:
     """Return a cell's custom number format, or else the built-in one with that id."""
     from openpyxl.styles.numbers import BUILTIN_FORMATS  # noqa: PLC0415 - slow to load
 
@@ -50,72 +50,72 @@ def format_of(number: int, own: str = "") -> str:
     return own or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
 
 
-def of_text(text: str) -> Cell:
+def build_text_cell(text: str) -> SheetCell:
     """Build a cell from text, trimming invisible characters and undoing export escapes."""
     text = text.strip(_ENDS)
     if not text:
         return EMPTY
-    if _APART.search(text):  # é as two signs, as a Mac writes it; other texts stay sign for sign
+    if _COMBINING_MARKS.search(text):  # é as two signs, as a Mac writes it; other texts stay sign for sign
         text = unicodedata.normalize("NFC", text)
     first = text[0]
     if first == "#" and (_ERROR.fullmatch(text) or _WIDTH.fullmatch(text)):
-        return of_error(text)
+        return build_error_cell(text)
     if first == "=" and (quoted := _QUOTED.fullmatch(text)):
-        return Cell(quoted[1].strip(_ENDS))
+        return SheetCell(quoted[1].strip(_ENDS))
     if first == "'" and _MARKED.fullmatch(text):
-        return Cell(text[1:])
+        return SheetCell(text[1:])
     if "E+" in text and (found := _SCIENTIFIC.fullmatch(text)):
-        return _written_out(text, found[1], found[2] or "", int(found[3]))
-    return Cell(text)
+        return _expand_exponent_notation(text, found[1], found[2] or "", int(found[3]))
+    return SheetCell(text)
 
 
-def of_shown(text: str) -> Cell:
+def build_displayed_text_cell(text: str) -> SheetCell:
     """Build a cell from a format such as CSV that stores only displayed text, recognising 3月12日 as a date."""
-    cell = of_text(text)
+    cell = build_text_cell(text)
     if cell.text.endswith("日") and (day := _MONTH_DAY.fullmatch(cell.text)):
-        return Cell(cell.text, date=True, typed=f"{int(day[1])}-{int(day[2])}")
+        return SheetCell(cell.text, date=True, typed=f"{int(day[1])}-{int(day[2])}")
     return cell
 
 
-def struck(cell: Cell) -> Cell:
+def flag_struck_through(cell: SheetCell) -> SheetCell:
     """Flag a struck-through cell as an error, since offices mark obsolete values that way."""
     if cell is EMPTY:
         return cell
     return cell._replace(fault=_("这一格在表里划掉了。不要了，请删掉；还要，请去掉删除线。"))
 
 
-def of_error(text: str) -> Cell:
+def build_error_cell(text: str) -> SheetCell:
     """Build an invalid cell from a spreadsheet error value such as #REF! or ####."""
     if text.startswith("##"):
-        return Cell(text, fault=_("这一格只有 ####：列太窄，存的时候丢了内容。请把列拉宽，重新保存再来。"))
-    return Cell(text, fault=_("这一格是算错了的公式（%(error)s），请改成要写的内容。") % {"error": text})
+        return SheetCell(text, fault=_("这一格只有 ####：列太窄，存的时候丢了内容。请把列拉宽，重新保存再来。"))
+    return SheetCell(text, fault=_("这一格是算错了的公式（%(error)s），请改成要写的内容。") % {"error": text})
 
 
-def of_formula(text: str) -> Cell:
+def build_formula_cell(text: str) -> SheetCell:
     """Build an invalid cell for a formula whose result the file does not store."""
     said = _("这一格是公式（%(formula)s），还没有算出来。请用 Excel 或 WPS 打开，保存一次再来。")
-    return Cell(text, fault=said % {"formula": text[:40]})
+    return SheetCell(text, fault=said % {"formula": text[:40]})
 
 
-def of_truth(value: bool) -> Cell:  # noqa: FBT001 - the cell's value
+def build_boolean_cell(value: bool) -> SheetCell:  # noqa: FBT001 - the cell's value
     """Build a cell that reads 是 (yes) or 否 (no)."""
-    return Cell("是" if value else "否")
+    return SheetCell("是" if value else "否")
 
 
-def _written_out(text: str, first: str, part: str, moved: int) -> Cell:
+def _expand_exponent_notation(text: str, first: str, part: str, moved: int) -> SheetCell:
     """Expand exponent notation if no digit is lost: 1.944E+03 is 1944, but 1.38E+10 is flagged as rounded."""
     if len(part) < moved:
-        return Cell(text, fault=_rounded(text))
-    return Cell(f"{first}{part[:moved]}.{part[moved:]}".rstrip("0").rstrip("."))
+        return SheetCell(text, fault=_format_rounded_number_error(text))
+    return SheetCell(f"{first}{part[:moved]}.{part[moved:]}".rstrip("0").rstrip("."))
 
 
-def _rounded(text: str) -> str:
+def _format_rounded_number_error(text: str) -> str:
     said = _("表格软件把这个长数字变成了 %(text)s，后面几位丢了。请把这一列设成“文本”格式，照原件重新填。")
     return said % {"text": text}
 
 
 @lru_cache(maxsize=512)
-def _kind(form: str) -> str:
+def _classify_number_format(form: str) -> str:
     """Classify a number format: zero-padded, duration, date without year, date, percent, unit, or plain."""
     from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # noqa: PLC0415 - slow to load
 
@@ -129,58 +129,58 @@ def _kind(form: str) -> str:
     return "short" if "m" in signs and "d" in signs and not set(signs) & set("yhse") else "date"
 
 
-def of_number(value: float, form: str, epoch: datetime) -> Cell:
+def build_number_cell(value: float, form: str, epoch: datetime) -> SheetCell:
     """Build a cell from a number, as a date, time or percentage if its format says so."""
-    kind = _kind(form)
+    kind = _classify_number_format(form)
     if kind == "percent":
-        return Cell(f"{value * 100:.12g}%")
+        return SheetCell(f"{value * 100:.12g}%")
     if kind == "unit":
-        return _plain_number(value)._replace(format=form)
+        return _build_plain_number_cell(value)._replace(format=form)
     if kind and kind != "noughts":
-        return _moment(value, kind, epoch)
-    return _plain_number(value, len(form) if kind else 0)
+        return _convert_serial_date(value, kind, epoch)
+    return _build_plain_number_cell(value, len(form) if kind else 0)
 
 
-def _plain_number(value: float, digits: int = 0) -> Cell:
+def _build_plain_number_cell(value: float, digits: int = 0) -> SheetCell:
     """Build a cell from a plain number, zero-padded to `digits` if given."""
     if value != int(value):
-        return Cell(f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}")
+        return SheetCell(f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}")
     text = str(int(value))
     if abs(value) >= LONGEST_NUMBER:
-        return Cell(text, fault=_rounded(text))
+        return SheetCell(text, fault=_format_rounded_number_error(text))
     if digits:
-        return Cell(text.zfill(digits))
-    return Cell(text, number=may_lack_nought(text))
+        return SheetCell(text.zfill(digits))
+    return SheetCell(text, number=may_lack_leading_zero(text))
 
 
-def may_lack_nought(text: str) -> bool:
+def may_lack_leading_zero(text: str) -> bool:
     """Return whether a number could be a landline that lost its leading zero; mobiles begin with 1.
 
-    >>> may_lack_nought("57188880001"), may_lack_nought("13800001234"), may_lack_nought("88880001")
+    >>> may_lack_leading_zero("57188880001"), may_lack_leading_zero("13800001234"), may_lack_leading_zero("88880001")
     (True, False, False)
     """
     return len(text) > 8 and not (len(text) == 11 and text[0] == "1")
 
 
-def _moment(value: float, kind: str, epoch: datetime) -> Cell:
+def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
     from openpyxl.utils.datetime import from_excel  # noqa: PLC0415 - slow to load
 
     try:
         if kind == "duration":
             minutes = round(value * 24 * 60)
-            return Cell(f"{minutes // 60}:{minutes % 60:02}")
+            return SheetCell(f"{minutes // 60}:{minutes % 60:02}")
         found = from_excel(value, epoch)
     except (OverflowError, ValueError):
-        return of_error("####")
+        return build_error_cell("####")
     if isinstance(found, time):
-        return Cell(found.isoformat("seconds" if found.second else "minutes"))
+        return SheetCell(found.isoformat("seconds" if found.second else "minutes"))
     if not isinstance(found, datetime):
-        return of_error("####")
-    return of_moment(found, short=kind == "short")
+        return build_error_cell("####")
+    return build_date_cell(found, short=kind == "short")
 
 
-def of_moment(moment: datetime, *, short: bool = False) -> Cell:
+def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:
     """Build a date cell, with the time if there is one; `short` means it is displayed without its year."""
     moment = (moment + timedelta(milliseconds=500)).replace(microsecond=0)
     text = moment.date().isoformat() if moment.time() == time() else moment.isoformat(" ")
-    return Cell(text, date=True, typed=f"{moment.month}-{moment.day}" if short else "")
+    return SheetCell(text, date=True, typed=f"{moment.month}-{moment.day}" if short else "")

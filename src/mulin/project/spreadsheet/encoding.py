@@ -9,13 +9,13 @@ from django.utils.translation import gettext as _
 from mulin.project.spreadsheet.table import BadTable
 
 BROKEN = "\ufffd"  # stands for what no encoding knows: half a character, cut off by the program that wrote the file
-SOUND = 200  # characters for each broken one: with more of them it is another encoding, or no text
+MIN_CHARACTERS_PER_ERROR = 200  # characters for each broken one: with more of them it is another encoding, or no text
 ENCODINGS = ("utf-8", "gb18030")
-_MARKS = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
-_SIGNS = b"\n\r,;\t"  # between cells and rows
+_UTF16_BOMS = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
+_SEPARATOR_BYTES = b"\n\r,;\t"  # between cells and rows
 
 
-def decode(data: bytes) -> str:
+def decode_unknown_encoding(data: bytes) -> str:
     """Decode bytes as UTF-8 or UTF-16, with or without a byte order mark, or else as GB 18030.
 
     A few NULs, as some programs strew them in, are dropped; a text full of them is none, which its reader says. A few
@@ -26,34 +26,34 @@ def decode(data: bytes) -> str:
     BadTable
         It is none of them.
     """
-    if wide := _MARKS.get(data[:2]) or _unmarked(data):
+    if wide := _UTF16_BOMS.get(data[:2]) or _detect_utf16_without_bom(data):
         text = data.decode(wide, "replace")
-        if text.count(BROKEN) * SOUND <= len(text):
-            return _clean(text)
+        if text.count(BROKEN) * MIN_CHARACTERS_PER_ERROR <= len(text):
+            return _strip_bom_and_nuls(text)
     for encoding in ENCODINGS:
         try:
-            return _clean(data.decode(encoding))
+            return _strip_bom_and_nuls(data.decode(encoding))
         except UnicodeDecodeError:
             continue
     text = min((data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(BROKEN))
-    if text.count(BROKEN) * SOUND > max(len(text), SOUND):
+    if text.count(BROKEN) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
         raise BadTable(_("这个文件的文字编码看不懂。请在 Excel 里另存为“CSV UTF-8”再来。"))
-    return _clean(text)
+    return _strip_bom_and_nuls(text)
 
 
-def _unmarked(data: bytes) -> str:
+def _detect_utf16_without_bom(data: bytes) -> str:
     """Detect UTF-16 without a byte order mark, from the NUL bytes beside line ends and separators."""
     start = data[:4000]
     if b"\x00" not in start:
         return ""
     even, odd = start[0::2], start[1::2]
     for encoding, low, high in (("utf-16-le", even, odd), ("utf-16-be", odd, even)):
-        wide = sum(sign in _SIGNS and not beside for sign, beside in zip(low, high, strict=False))
-        if wide > sum(sign in _SIGNS for sign in high):  # a NUL beside one of them may stand in any text
+        wide = sum(sign in _SEPARATOR_BYTES and not beside for sign, beside in zip(low, high, strict=False))
+        if wide > sum(sign in _SEPARATOR_BYTES for sign in high):  # a NUL beside one of them may stand in any text
             return encoding
     return ""
 
 
-def _clean(text: str) -> str:
+def _strip_bom_and_nuls(text: str) -> str:
     text = text.lstrip("\ufeff")
     return text if text.count("\x00") * 8 > len(text) else text.replace("\x00", "")

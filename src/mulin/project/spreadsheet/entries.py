@@ -9,12 +9,12 @@ from collections.abc import Collection, Sequence
 from django.utils.translation import gettext as _
 
 from mulin.project.spreadsheet.cells import EMPTY
-from mulin.project.spreadsheet.form_rows import UnfilledRows, describes_columns
-from mulin.project.spreadsheet.grid import Grid
-from mulin.project.spreadsheet.heads import filled, hits
-from mulin.project.spreadsheet.table import BadTable, Cell, Line
+from mulin.project.spreadsheet.form_rows import UnfilledRowDetector, is_column_legend_row
+from mulin.project.spreadsheet.grid import RawGrid
+from mulin.project.spreadsheet.heads import count_known_headings, list_filled_columns
+from mulin.project.spreadsheet.table import BadTable, SheetCell, SheetRow
 
-MOST_NAMED = 10
+MAX_LINES_SHOWN = 10
 LONGEST_COUNT = 60
 # 王小计 is a name; 第三组小计 and 本页小计 are not
 _TOTAL = re.compile(
@@ -46,7 +46,9 @@ _NOTE = re.compile(
 _PART = re.compile(r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?")
 
 
-def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], dict[str, str], list[Line], list[str]]:
+def extract_data_rows(
+    grid: RawGrid, heads: slice, known: Collection[str]
+) -> tuple[list[SheetRow], dict[str, str], list[SheetRow], list[str]]:
     """Return a sheet's data rows, a message per reason for skipping rows, the total rows and the notes.
 
     Raises
@@ -56,25 +58,29 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
     """
     width = max(len(line.cells) for line in grid.lines[heads])
     names = [[cell.text for cell in line.cells] for line in grid.lines[heads]]
-    merged, wide = _merged(grid)
-    unfilled = UnfilledRows(grid.lines[heads])
+    merged, wide = _index_merged_cells(grid)
+    unfilled = UnfilledRowDetector(grid.lines[heads])
     above: dict[
-        int, tuple[int, Cell]
+        int, tuple[int, SheetCell]
     ] = {}  # by column, the last row and the value of the merged cell that reaches here
-    found: list[Line] = []
-    totals: list[Line] = []
+    found: list[SheetRow] = []
+    totals: list[SheetRow] = []
     notes: list[str] = []
     out: dict[str, list[str]] = defaultdict(list)
     for line in grid.lines[heads.stop :]:
         for left, bottom in merged.get(line.number, ()):
             above[left] = bottom, line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
-        here = filled(line)
-        why = "hidden" if line.number in grid.hidden else _why(line, here, width, wide.get(line.number, 0), found)
-        if why != "hidden" and not _continues_entry(line, above, unfilled):
+        here = list_filled_columns(line)
+        why = (
+            "hidden"
+            if line.number in grid.hidden
+            else _classify_non_data_row(line, here, width, wide.get(line.number, 0), found)
+        )
+        if why != "hidden" and not _continues_merged_row(line, above, unfilled):
             why = "unfilled" if unfilled.is_unfilled_row(line, here, found[-1] if found else None) else why
-        if not why and describes_columns(line):
+        if not why and is_column_legend_row(line):
             why = "columns"
-        if not why and line.cells[here[0]].text in known and 2 * hits(line, known) >= max(len(here), 4):
+        if not why and line.cells[here[0]].text in known and 2 * count_known_headings(line, known) >= max(len(here), 4):
             if [cell.text for cell in line.cells] not in names:
                 raise BadTable(
                     _("第 %(line)s 行又是列名，下面是另一份名单。一个工作表只放一份名单：请把它移到别的工作表或文件。")
@@ -87,22 +93,22 @@ def take(grid: Grid, heads: slice, known: Collection[str]) -> tuple[list[Line], 
             totals += [line] if why == "total" else []
             notes += [" ".join(line.cells[column].text for column in here)] if why in {"note", "part"} else []
             continue
-        found.append(_filled_down(line, above) if above else line)
-    return found, {why: _told(why, lines) for why, lines in out.items()}, totals, notes
+        found.append(_fill_merged_cells(line, above) if above else line)
+    return found, {why: _describe_skipped_rows(why, lines) for why, lines in out.items()}, totals, notes
 
 
-def named_total(line: Line) -> bool:
+def is_labelled_total(line: SheetRow) -> bool:
     """Return whether a row's first cell labels it as a total."""
     first = next((cell.text for cell in line.cells if cell.text), "")
     return _TOTAL.fullmatch("".join(first.split())) is not None
 
 
-def is_part(name: str) -> bool:
+def is_section_title(name: str) -> bool:
     """Return whether a text is the name of a building or village group, such as 第三组."""
     return _PART.fullmatch(name) is not None
 
 
-def _merged(grid: Grid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
+def _index_merged_cells(grid: RawGrid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
     """Index by first row the downward merges, as (column, last row), and the width of the widest merge."""
     down: dict[int, list[tuple[int, int]]] = defaultdict(list)
     wide: dict[int, int] = {}
@@ -113,7 +119,9 @@ def _merged(grid: Grid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int
     return down, wide
 
 
-def _continues_entry(line: Line, above: dict[int, tuple[int, Cell]], unfilled: UnfilledRows) -> bool:
+def _continues_merged_row(
+    line: SheetRow, above: dict[int, tuple[int, SheetCell]], unfilled: UnfilledRowDetector
+) -> bool:
     """Return whether a merged cell other than a place name reaches down into a row."""
     return any(
         line.number <= bottom and cell.text and not unfilled.is_place_column(column)
@@ -121,7 +129,7 @@ def _continues_entry(line: Line, above: dict[int, tuple[int, Cell]], unfilled: U
     )
 
 
-def _filled_down(line: Line, above: dict[int, tuple[int, Cell]]) -> Line:
+def _fill_merged_cells(line: SheetRow, above: dict[int, tuple[int, SheetCell]]) -> SheetRow:
     row = list(line.cells)
     for column, (bottom, cell) in list(above.items()):
         if line.number > bottom:
@@ -131,17 +139,19 @@ def _filled_down(line: Line, above: dict[int, tuple[int, Cell]]) -> Line:
             row.append(EMPTY)
         if cell.text and row[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
             row[column] = cell
-    return Line(line.number, tuple(row))
+    return SheetRow(line.number, tuple(row))
 
 
-def _why(line: Line, here: Sequence[int], width: int, merged: int, entries: Sequence[Line]) -> str:
+def _classify_non_data_row(
+    line: SheetRow, here: Sequence[int], width: int, merged: int, entries: Sequence[SheetRow]
+) -> str:
     """Classify a row as a total, note or section title; return "" for a data row.
 
     A person may be called 合计, so a row is a total only if everything else in it is a count.
     """
     first = line.cells[here[0]].text
     rest = [(column, line.cells[column].text) for column in here[1:]]
-    if _is_total(first, rest, entries):
+    if _is_total_row(first, rest, entries):
         return "total"
     rule = len(first) > 2 and _DASHES.fullmatch(first) and all(_DASHES.fullmatch(text) for _column, text in rest)
     if rule or (not rest and _UNIT_NOTE.match(first)):
@@ -157,16 +167,16 @@ def _why(line: Line, here: Sequence[int], width: int, merged: int, entries: Sequ
     return ""
 
 
-def _is_total(first: str, rest: Sequence[tuple[int, str]], entries: Sequence[Line]) -> bool:
+def _is_total_row(first: str, rest: Sequence[tuple[int, str]], entries: Sequence[SheetRow]) -> bool:
     """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
     if not _TOTAL.fullmatch("".join(first.split())):
         if len(rest) < 2 or not _PLAIN_TOTAL.fullmatch(rest[0][1]):
             return False
         rest = rest[1:]
-    return all(_is_count(column, text, entries) for column, text in rest)
+    return all(_is_count_value(column, text, entries) for column, text in rest)
 
 
-def _is_count(column: int, text: str, entries: Sequence[Line]) -> bool:
+def _is_count_value(column: int, text: str, entries: Sequence[SheetRow]) -> bool:
     """Return whether a value is a count of the rows above; a year below another year is data."""
     before = entries[-1].cells if entries else ()
     if _YEAR.fullmatch(text) and column < len(before) and _YEAR.match(before[column].text):
@@ -180,9 +190,9 @@ def _is_count(column: int, text: str, entries: Sequence[Line]) -> bool:
     return len(entries) > 1 and text == str(sum(int(one) for one in above if _WHOLE.fullmatch(one)))
 
 
-def _told(why: str, lines: Sequence[str]) -> str:
-    named = "、".join(lines[:MOST_NAMED])
-    if len(lines) > MOST_NAMED:
+def _describe_skipped_rows(why: str, lines: Sequence[str]) -> str:
+    named = "、".join(lines[:MAX_LINES_SHOWN])
+    if len(lines) > MAX_LINES_SHOWN:
         named = _("%(lines)s 等 %(count)s 行") % {"lines": named, "count": len(lines)}
     said = {
         "hidden": _("被隐藏或筛选掉的行没有读：%(lines)s。要读它们，请在表格里取消筛选和隐藏，再来一次。"),

@@ -12,22 +12,22 @@ from django.utils import translation
 from django.utils.translation import gettext
 
 from mulin.core.places.normal import build_name_key
-from mulin.project.spreadsheet.table import Cell
-from mulin.project.spreadsheet.whose import ASIDE
+from mulin.project.spreadsheet.table import SheetCell
+from mulin.project.spreadsheet.whose import BRACKETED_TEXT
 
 _HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
 _UNIT_BEHIND = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")  # 原值/万元
 _SIGNS = re.compile(r"[*＊★※:：/、\s]+")
 # What forms put around a head: "2. 您的手机号 必填"
 _DECORATION = re.compile(r"^[*＊★※\s]*(?:\d{1,2}\s*[.、．]\s*)?(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?[*＊\s]*$")
-NOTHING = frozenset((
+EMPTY_WORDS = frozenset((
     "-", "--", "—", "——", "－", "/", "\\", "无", "暂无", "没有", "不详", "未知", "不清楚",
     "n/a", "na", "nan", "null", "none",
 ))  # fmt: skip
 
 
 @dataclass(frozen=True)
-class Field:
+class ImportField:
     """One field of an import, with the column headings it may appear under.
 
     An `identifier` must be text, because numbers lose their zeros. A `numbered` value looks like 3-12, which
@@ -66,11 +66,11 @@ class Field:
         for language, _name in settings.LANGUAGES:
             with translation.override(language):
                 printed.append(str(self.label))
-        return tuple(dict.fromkeys(map(head_key, (*printed, *self.heads))))
+        return tuple(dict.fromkeys(map(normalize_heading, (*printed, *self.heads))))
 
-    def normalize_cell(self, cell: Cell) -> Cell:
+    def normalize_cell(self, cell: SheetCell) -> SheetCell:
         """Normalise a cell for this field: blank words like 无, and restore a 3-12 that was turned into a date."""
-        if self.may_lack and not self.required and cell.text.lower() in NOTHING:
+        if self.may_lack and not self.required and cell.text.lower() in EMPTY_WORDS:
             return cell._replace(text="", number=False, date=False)
         if self.numbered and cell.text.endswith(".0") and cell.text[:-2].isdecimal():  # 88 among decimals
             return cell._replace(text=cell.text[:-2])
@@ -82,18 +82,18 @@ class Field:
         return cell._replace(fault=said % {"date": cell.text})
 
 
-def without_hint(head: str) -> str:
+def strip_heading_hint(head: str) -> str:
     """Remove the filling-in hint from a heading of Mulin's blank template."""
     return _HINT.sub("", head)
 
 
-def head_key(head: str) -> str:
+def normalize_heading(head: str) -> str:
     r"""Normalise a column heading for comparison, dropping symbols, line breaks and bracketed text.
 
-    >>> head_key("* 姓 名\n（必填）："), head_key("社区(村)")
+    >>> normalize_heading("* 姓 名\n（必填）："), normalize_heading("社区(村)")
     ('姓名', '社区')
-    >>> head_key("2、您的手机号 必填")
+    >>> normalize_heading("2、您的手机号 必填")
     '手机号'
     """
-    words = _UNIT_BEHIND.sub("", " ".join(ASIDE.sub("", without_hint(head)).split()))
+    words = _UNIT_BEHIND.sub("", " ".join(BRACKETED_TEXT.sub("", strip_heading_hint(head)).split()))
     return build_name_key(_SIGNS.sub("", _DECORATION.sub("", words)) or head)

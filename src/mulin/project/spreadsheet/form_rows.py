@@ -6,8 +6,8 @@ import re
 import unicodedata
 from collections.abc import Sequence
 
-from mulin.project.spreadsheet.field import head_key
-from mulin.project.spreadsheet.table import Line
+from mulin.project.spreadsheet.field import normalize_heading
+from mulin.project.spreadsheet.table import SheetRow
 
 # (3), 3, 3栏, (7)=(5)-(6), and -3, which is what a spreadsheet makes of a typed (3)
 _COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=[\d()+\-*/×÷]{1,60})?")
@@ -19,7 +19,7 @@ _PLACE_HEAD = re.compile(r"(?:所[属在])?(?:省|市|区县?|县|街道|乡镇|
 _COMPUTED = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
 
 
-def describes_columns(line: Line) -> bool:
+def is_column_legend_row(line: SheetRow) -> bool:
     """Return whether a row numbers the columns, as in (1) (2) (3), or says how to fill them in."""
     texts = [cell.text for cell in line.cells if cell.text]
     if len(texts) < 2:
@@ -39,12 +39,12 @@ def describes_columns(line: Line) -> bool:
     return len(numbers) >= (3 if bare else 2) and numbers == list(range(numbers[0], numbers[0] + len(numbers)))
 
 
-class UnfilledRows:
+class UnfilledRowDetector:
     """A detector of rows that hold only their row number and values copied down beside it."""
 
-    def __init__(self, heads: Sequence[Line]) -> None:
+    def __init__(self, heads: Sequence[SheetRow]) -> None:
         names = {column: cell.text for line in heads for column, cell in enumerate(line.cells) if cell.text}
-        keys = {column: head_key(name) for column, name in {0: "", **names}.items()}
+        keys = {column: normalize_heading(name) for column, name in {0: "", **names}.items()}
         self._numbers = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
         self._places = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
 
@@ -52,7 +52,7 @@ class UnfilledRows:
         """Return whether a column names the sub-district or community, which forms come prefilled with."""
         return column in self._places
 
-    def is_unfilled_row(self, line: Line, filled: Sequence[int], last_entry: Line | None) -> bool:
+    def is_unfilled_row(self, line: SheetRow, filled: Sequence[int], last_entry: SheetRow | None) -> bool:
         """Return whether a row, whose non-empty columns are `filled`, is a numbered but unfilled row."""
         if filled[0] not in self._numbers:
             return False

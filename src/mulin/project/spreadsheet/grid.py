@@ -6,12 +6,12 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from mulin.project.spreadsheet.table import Line
+from mulin.project.spreadsheet.table import SheetRow
 
-MOST_COLUMNS = 200  # what stands further to the right is not read, and told
+MAX_COLUMNS = 200  # what stands further to the right is not read, and told
 
 
-class Area(NamedTuple):
+class MergedArea(NamedTuple):
     """A range of merged cells: rows by number, columns from 0, both ends inclusive."""
 
     top: int
@@ -21,14 +21,14 @@ class Area(NamedTuple):
 
 
 @dataclass
-class Grid:
-    """A sheet's non-empty rows; `far` is the first row with content beyond `MOST_COLUMNS`.
+class RawGrid:
+    """A sheet's non-empty rows; `far` is the first row with content beyond `MAX_COLUMNS`.
 
     Only a table in plain text has `read_rest(lines, column)`: the text of these rows from a column on, with separators.
     """
 
-    lines: list[Line] = field(default_factory=list)
-    merged: list[Area] = field(default_factory=list)
+    lines: list[SheetRow] = field(default_factory=list)
+    merged: list[MergedArea] = field(default_factory=list)
     hidden: set[int] = field(default_factory=set)
     hidden_columns: set[int] = field(default_factory=set)
     far: int = 0
@@ -36,22 +36,22 @@ class Grid:
 
     def hide_columns(self, first: int, count: int) -> None:
         """Record a range of hidden columns, counted from 0."""
-        self.hidden_columns.update(range(max(first, 0), min(first + count, MOST_COLUMNS)))
+        self.hidden_columns.update(range(max(first, 0), min(first + count, MAX_COLUMNS)))
 
 
 @dataclass(frozen=True)
-class Part:
+class SheetSource:
     """One sheet of a file; `grid(most)` reads up to that many non-empty rows."""
 
     name: str
     hidden: bool
-    grid: Callable[[int], Grid]
+    grid: Callable[[int], RawGrid]
 
 
-def letters(column: int) -> str:
+def format_column_letters(column: int) -> str:
     """Return a column's spreadsheet name, such as A or AA, from its zero-based index.
 
-    >>> letters(0), letters(25), letters(26), letters(701), letters(702)
+    >>> format_column_letters(0), format_column_letters(25), format_column_letters(26), format_column_letters(701), format_column_letters(702)
     ('A', 'Z', 'AA', 'ZZ', 'AAA')
     """
     name, column = "", column + 1

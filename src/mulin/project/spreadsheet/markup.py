@@ -12,16 +12,16 @@ from lxml import etree, html
 from openpyxl.utils.datetime import WINDOWS_EPOCH
 
 from mulin.project.spreadsheet import cells
-from mulin.project.spreadsheet.encoding import decode
-from mulin.project.spreadsheet.grid import MOST_COLUMNS, Area, Grid, Part
-from mulin.project.spreadsheet.table import BadTable, Cell, Line
+from mulin.project.spreadsheet.encoding import decode_unknown_encoding
+from mulin.project.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
+from mulin.project.spreadsheet.table import BadTable, SheetCell, SheetRow
 
 _HIDDEN = re.compile(r"display\s*:\s*none", re.IGNORECASE)
 _DECLARED = re.compile(r"^\s*<\?xml[^>]*\?>")
 _OFFICE = "{urn:schemas-microsoft-com:office:spreadsheet}"
 
 
-def is_page(start: str) -> bool:
+def is_html_document(start: str) -> bool:
     """Return whether a text begins like an HTML page or fragment."""
     return bool(
         re.match(
@@ -32,7 +32,7 @@ def is_page(start: str) -> bool:
     )
 
 
-def page(data: bytes) -> list[Part]:
+def open_html_tables(data: bytes) -> list[SheetSource]:
     """Return the tables of an HTML page as one sheet, one below the other.
 
     Raises
@@ -40,32 +40,32 @@ def page(data: bytes) -> list[Part]:
     BadTable
         There is no table in it.
     """
-    text = _DECLARED.sub("", decode(data))
+    text = _DECLARED.sub("", decode_unknown_encoding(data))
     root = html.document_fromstring(text)
     if root.find(".//table") is None:
         raise BadTable(_("这是一个网页，里面没有表格。请用 Excel 或 WPS 打开它，另存为 .xlsx 再来。"))
-    return [Part("", hidden=False, grid=lambda most: _page(root, most))]
+    return [SheetSource("", hidden=False, grid=lambda most: _read_html_grid(root, most))]
 
 
-def _page(root: Any, most: int) -> Grid:
-    grid = Grid()
+def _read_html_grid(root: Any, most: int) -> RawGrid:
+    grid = RawGrid()
     covered: dict[int, int] = {}  # by column, the last row that a merged cell above reaches
     unseen = Counter[int]()  # by column, how many more of its cells are hidden than shown
     rows = (row for row in root.iter("tr") if row.find(".//table") is None)  # else it only places the tables in it
     for number, row in enumerate(rows, start=1):
-        line: dict[int, Cell] = {}
+        line: dict[int, SheetCell] = {}
         column = 0
         for one in row.iterchildren("td", "th"):
             while covered.get(column, 0) >= number:
                 column += 1
-            down, right = _span(one, "rowspan"), _span(one, "colspan")
+            down, right = _read_span_attribute(one, "rowspan"), _read_span_attribute(one, "colspan")
             if down > 1 or right > 1:
-                grid.merged.append(Area(number, column, number + down - 1, column + right - 1))
+                grid.merged.append(MergedArea(number, column, number + down - 1, column + right - 1))
                 covered.update(dict.fromkeys(range(column, column + right), number + down - 1))
-            line[column] = cells.of_shown(_words(one))
+            line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(one))
             unseen[column] += 1 if _is_hidden(one) else -1
             column += right
-        _add(grid, number, line, hidden=_is_hidden(row))
+        _append_grid_row(grid, number, line, hidden=_is_hidden(row))
         if len(grid.lines) >= most:
             break
     grid.hidden_columns = set(+unseen)
@@ -73,8 +73,8 @@ def _page(root: Any, most: int) -> Grid:
         column = 0
         for one in table.xpath("col|colgroup/col"):
             if _is_hidden(one):
-                grid.hide_columns(column, _span(one, "span"))
-            column += _span(one, "span")
+                grid.hide_columns(column, _read_span_attribute(one, "span"))
+            column += _read_span_attribute(one, "span")
     return grid
 
 
@@ -82,12 +82,12 @@ def _is_hidden(element: Any) -> bool:
     return _HIDDEN.search(element.get("style", "")) is not None
 
 
-def _span(cell: Any, name: str) -> int:
+def _read_span_attribute(cell: Any, name: str) -> int:
     text = cell.get(name, "1").strip()
-    return min(int(text), 10_000 if name == "rowspan" else MOST_COLUMNS) if text.isascii() and text.isdigit() else 1
+    return min(int(text), 10_000 if name == "rowspan" else MAX_COLUMNS) if text.isascii() and text.isdigit() else 1
 
 
-def _words(cell: Any) -> str:
+def _extract_html_cell_text(cell: Any) -> str:
     """Return an HTML cell's text; only <br>, <p> and <div> start a new line."""
     parts: list[str] = []
     for event, one in etree.iterwalk(cell, events=("start", "end")):
@@ -100,38 +100,40 @@ def _words(cell: Any) -> str:
     return "".join(parts)
 
 
-def _add(grid: Grid, number: int, line: dict[int, Cell], *, hidden: bool) -> None:
+def _append_grid_row(grid: RawGrid, number: int, line: dict[int, SheetCell], *, hidden: bool) -> None:
     filled = [column for column, cell in line.items() if cell is not cells.EMPTY]
     if not filled:
         return
-    if max(filled) >= MOST_COLUMNS:
+    if max(filled) >= MAX_COLUMNS:
         grid.far = grid.far or number
-    width = min(max(filled) + 1, MOST_COLUMNS)
-    grid.lines.append(Line(number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
+    width = min(max(filled) + 1, MAX_COLUMNS)
+    grid.lines.append(SheetRow(number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
     if hidden:
         grid.hidden.add(number)
 
 
-def is_office(start: str) -> bool:
+def is_excel_2003_xml(start: str) -> bool:
     """Return whether a text begins like an Excel 2003 XML workbook."""
     return start.lstrip().startswith("<?xml") and "urn:schemas-microsoft-com:office:spreadsheet" in start
 
 
-def office(data: bytes) -> list[Part]:
+def open_excel_2003_xml(data: bytes) -> list[SheetSource]:
     """Return the sheets of an Excel 2003 XML workbook."""
     root = etree.fromstring(data, etree.XMLParser(resolve_entities=False, huge_tree=True, recover=True))
     return [
-        Part(sheet.get(f"{_OFFICE}Name", ""), sheet.find(".//{*}Visible") is not None, _reader(sheet))
+        SheetSource(
+            sheet.get(f"{_OFFICE}Name", ""), sheet.find(".//{*}Visible") is not None, _build_xml_sheet_reader(sheet)
+        )
         for sheet in root.iter(f"{_OFFICE}Worksheet")
     ]
 
 
-def _reader(sheet: Any) -> Any:
-    return lambda most: _office(sheet, most)
+def _build_xml_sheet_reader(sheet: Any) -> Any:
+    return lambda most: _read_xml_grid(sheet, most)
 
 
-def _office(sheet: Any, most: int) -> Grid:
-    grid, number, column = Grid(), 0, 0
+def _read_xml_grid(sheet: Any, most: int) -> RawGrid:
+    grid, number, column = RawGrid(), 0, 0
     for one in sheet.iter(f"{_OFFICE}Column"):
         column, more = int(one.get(f"{_OFFICE}Index") or column + 1), int(one.get(f"{_OFFICE}Span", 0))
         if one.get(f"{_OFFICE}Hidden") == "1":
@@ -139,27 +141,27 @@ def _office(sheet: Any, most: int) -> Grid:
         column += more
     for row in sheet.iter(f"{_OFFICE}Row"):
         number = int(row.get(f"{_OFFICE}Index") or number + 1)  # said only where rows or cells were passed over
-        line: dict[int, Cell] = {}
+        line: dict[int, SheetCell] = {}
         column = 0
         for one in row.iterchildren(f"{_OFFICE}Cell"):
             column = int(one.get(f"{_OFFICE}Index") or column + 1)
             right, down = int(one.get(f"{_OFFICE}MergeAcross", 0)), int(one.get(f"{_OFFICE}MergeDown", 0))
             if right or down:
-                grid.merged.append(Area(number, column - 1, number + down, column - 1 + right))
+                grid.merged.append(MergedArea(number, column - 1, number + down, column - 1 + right))
             if (data := one.find(f"{_OFFICE}Data")) is not None:
-                line[column - 1] = _value("".join(data.itertext()), data.get(f"{_OFFICE}Type", "String"))
+                line[column - 1] = _build_xml_cell("".join(data.itertext()), data.get(f"{_OFFICE}Type", "String"))
             column += right
-        _add(grid, number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
+        _append_grid_row(grid, number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
         if len(grid.lines) >= most:
             break
     return grid
 
 
-def _value(text: str, kind: str) -> Cell:
+def _build_xml_cell(text: str, kind: str) -> SheetCell:
     if kind == "Number":
-        return cells.of_number(float(text), "General", WINDOWS_EPOCH)
+        return cells.build_number_cell(float(text), "General", WINDOWS_EPOCH)
     if kind == "DateTime":
-        return cells.of_moment(datetime.fromisoformat(text))
+        return cells.build_date_cell(datetime.fromisoformat(text))
     if kind == "Boolean":
-        return cells.of_truth(text == "1")
-    return cells.of_text(text)
+        return cells.build_boolean_cell(text == "1")
+    return cells.build_text_cell(text)

@@ -19,7 +19,7 @@ class WhichSheet(BadTable):
         self.names = names
 
 
-class Cell(NamedTuple):
+class SheetCell(NamedTuple):
     """A cell's text, with what the program that wrote the file did to it.
 
     `number`: stored as a number that may have lost leading zeros. `fault`: a message if the text cannot be
@@ -38,11 +38,11 @@ class Cell(NamedTuple):
     group: int = 0
 
 
-class Line(NamedTuple):
+class SheetRow(NamedTuple):
     """A row of a sheet, with its line number in the file."""
 
     number: int
-    cells: tuple[Cell, ...]
+    cells: tuple[SheetCell, ...]
 
 
 @dataclass(frozen=True)
@@ -61,16 +61,16 @@ class Sheet:
     """
 
     head: tuple[str, ...]
-    lines: tuple[Line, ...]
+    lines: tuple[SheetRow, ...]
     told: tuple[str, ...] = ()
     divided: bool = False
-    totals: tuple[Line, ...] = ()
+    totals: tuple[SheetRow, ...] = ()
     partial: bool = False
     title: str = ""
     name: str = ""
     notes: tuple[str, ...] = ()
     returned: Mapping[str, str] = field(default_factory=dict)
-    overflow: Mapping[int, Cell] = field(default_factory=dict)
+    overflow: Mapping[int, SheetCell] = field(default_factory=dict)
     overflow_head: str = ""
     answers: Mapping[str, str] | None = None
     texts: Mapping[int, Mapping[str, str]] = field(default_factory=dict)

@@ -6,19 +6,19 @@ import re
 from collections.abc import Collection, Sequence
 from enum import Enum, auto
 
-ASIDE = re.compile(r"[（(【\[]([^（(【\[)）】\]]*)[)）】\]]")
+BRACKETED_TEXT = re.compile(r"[（(【\[]([^（(【\[)）】\]]*)[)）】\]]")
 RELATIVES = "紧急|应急|联系人|家属|亲属|子女|儿子|女儿|配偶|监护|赡养|房东|网格员"  # and others who look after her
 FORMER_HOMES = f"{RELATIVES}|户籍|户口|原住|原籍"
 HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈|被投诉|被举报|被反映"
-HIDDEN = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
-HEAD = "户主"
+HIDDEN_SUFFIX = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
+HOUSEHOLD_HEAD = "户主"
 # Whom a list may be about, who stands beside them with dates of their own, and of whom it has only a telephone
 SUBJECTS = (
     r"(?:家庭)?(?:成员|人员)\d?|本人|居民|村民|业主|房主|产权人|住户|租[户客]|承租人|居住人|老年?人|长者|儿童|幼儿|学生|孩子|"
     "党员|志愿者|义工|申请人|参保人|残疾人|股东|员工|职工|(?:帮扶|服务|救助)?对象|帮扶人"
 )
 _FAMILY = (
-    rf"{HEAD}|配偶|丈夫|妻子?|[男女]方|[父母]亲?|父母|家长|子女\d?|儿子|女儿|"
+    rf"{HOUSEHOLD_HEAD}|配偶|丈夫|妻子?|[男女]方|[父母]亲?|父母|家长|子女\d?|儿子|女儿|"
     "家属|亲属|监护人|赡养人|房东|同住人|代[办理领]人"
 )
 _CONTACTS = (
@@ -32,7 +32,7 @@ _ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式"
 _INSTRUCTION = re.compile(r"[必选]填[，,；;：: ]|[没无]|可填")  # （必填，没有手机的填子女的）
 
 
-class Owner(Enum):
+class ColumnOwner(Enum):
     """How likely a column is to be about the row's own person."""
 
     OWN = auto()
@@ -42,57 +42,59 @@ class Owner(Enum):
     OTHER = auto()
 
 
-def names_another(group: str) -> bool:
+def may_name_other_person(group: str) -> bool:
     """Return whether a group heading could, in some import type, make its columns somebody else's."""
     return _ANYBODY.search(group) is not None
 
 
-def is_anothers(heads: Sequence[str], column: int, others: str) -> bool:
+def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> bool:
     """Return whether a column is about one of `others`: by a bracketed note, or as the phone after their name.
 
     >>> heads = ("姓名", "电话", "紧急联系人", "关系", "联系电话", "手机（子女）", "手机（本人或家属）")
-    >>> [is_anothers(heads, column, RELATIVES) for column in (1, 4, 5, 6)]
+    >>> [is_other_persons_column(heads, column, RELATIVES) for column in (1, 4, 5, 6)]
     [False, True, True, False]
     """
     if not others or "本人" in heads[column]:
         return False
-    if any(re.search(others, aside) and not _INSTRUCTION.match(aside) for aside in ASIDE.findall(heads[column])):
+    if any(
+        re.search(others, aside) and not _INSTRUCTION.match(aside) for aside in BRACKETED_TEXT.findall(heads[column])
+    ):
         return True
-    if not _ANY_PHONE.fullmatch(ASIDE.sub("", heads[column])):
+    if not _ANY_PHONE.fullmatch(BRACKETED_TEXT.sub("", heads[column])):
         return False
-    before = next((ASIDE.sub("", head) for head in reversed(heads[:column]) if "关系" not in head), "")
+    before = next((BRACKETED_TEXT.sub("", head) for head in reversed(heads[:column]) if "关系" not in head), "")
     return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", before) is not None
 
 
-def _normal(role: str) -> str:
+def _normalize_role(role: str) -> str:
     return role.removeprefix("家庭").removesuffix("的").replace("人员", "成员")
 
 
-def _role_in_brackets(head: str) -> str:
-    asides = (re.sub("(?:基本)?(?:信息|情况)$", "", aside) for aside in ASIDE.findall(head))
-    return next((_normal(aside) for aside in asides if _ROLE.fullmatch(aside)), "")
+def _find_role_in_brackets(head: str) -> str:
+    asides = (re.sub("(?:基本)?(?:信息|情况)$", "", aside) for aside in BRACKETED_TEXT.findall(head))
+    return next((_normalize_role(aside) for aside in asides if _ROLE.fullmatch(aside)), "")
 
 
-def is_subject(role: str) -> bool:
+def is_subject_role(role: str) -> bool:
     """Return whether a role in a heading, such as member or owner, can be the subject of a list."""
     return re.fullmatch(SUBJECTS, role) is not None
 
 
-def is_contact(role: str) -> bool:
+def is_contact_role(role: str) -> bool:
     """Return whether a role in a heading is only a contact or clerk for the row's person."""
     return re.fullmatch(_CONTACTS, role) is not None
 
 
-def is_family(role: str) -> bool:
+def is_family_role(role: str) -> bool:
     """Return whether a role in a heading is a relative or associate of the row's person."""
     return re.fullmatch(_FAMILY, role) is not None
 
 
-class People:
+class NameColumns:
     """The columns of a sheet that hold people's names, each with its heading's role; a plain 姓名 has none.
 
     >>> heads = ("户主姓名", "身份证号", "家庭成员", "与户主关系", "出生日期", "配偶", "电话")
-    >>> people = People(heads, heads)
+    >>> people = NameColumns(heads, heads)
     >>> people.roles
     {0: '户主', 2: '成员', 5: '配偶'}
     >>> [people.find_owner(column, "", subject=2).name for column in (1, 4, 6)]
@@ -104,36 +106,40 @@ class People:
         self.roles: dict[int, str] = {}
         for column, key in enumerate(keys):
             if named := _NAME.fullmatch(key):
-                self.roles[column] = _normal(named[1] + named[2]) or _role_in_brackets(heads[column])
+                self.roles[column] = _normalize_role(named[1] + named[2]) or _find_role_in_brackets(heads[column])
             elif _ROLE.fullmatch(key) and not re.fullmatch(
                 "党员|志愿者|义工|残疾人|老(?:年)?人|学生|儿童|租[户客]", key
             ):
-                self.roles[column] = _normal(key)  # those others head columns of ticks
+                self.roles[column] = _normalize_role(key)  # those others head columns of ticks
 
     def find_column_role(self, column: int, names: Collection[str]) -> str | None:
         """Return the role in a column's heading, such as 户主 for 户主电话; None if it matches none of `names`."""
         key = self._keys[column]
         if key in names:
-            return "本人" if "本人" in self._heads[column] else _role_in_brackets(self._heads[column])
-        prefixes = (_normal(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name))
+            return "本人" if "本人" in self._heads[column] else _find_role_in_brackets(self._heads[column])
+        prefixes = (_normalize_role(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name))
         return next((role for role in prefixes if _ROLE.fullmatch(role) or role in self.roles.values()), None)
 
     def find_preceding_name_column(self, column: int) -> int | None:
         """Return the nearest name column to the left of a column."""
         return max((other for other in self.roles if other < column), default=None)
 
-    def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> Owner:
+    def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> ColumnOwner:
         """Decide whose a column is, given that the rows are about the people in column `subject`."""
         own = self.roles.get(subject, "")
         if role:
-            plain = not own and role not in self.roles.values() and is_subject(role)
-            return Owner.OWN if role in {own, "本人"} or plain else Owner.OTHER
-        others = [other for other, name in self.roles.items() if other < column and (telephone or not is_contact(name))]
+            plain = not own and role not in self.roles.values() and is_subject_role(role)
+            return ColumnOwner.OWN if role in {own, "本人"} or plain else ColumnOwner.OTHER
+        others = [
+            other for other, name in self.roles.items() if other < column and (telephone or not is_contact_role(name))
+        ]
         nearest = max(others, default=subject)
         if nearest == subject or nearest < subject < column:
-            return Owner.OWN
+            return ColumnOwner.OWN
         if column < subject:
-            return Owner.OWN if is_contact(self.roles[nearest]) else Owner.EARLIER
+            return ColumnOwner.OWN if is_contact_role(self.roles[nearest]) else ColumnOwner.EARLIER
         other = self.roles[nearest]
         labelled = other and any(key.startswith(other) for key in self._keys[nearest + 1 :])  # 配偶, 配偶电话
-        return Owner.LIKELY if other == HEAD or is_contact(other) or labelled else Owner.UNSURE
+        return (
+            ColumnOwner.LIKELY if other == HOUSEHOLD_HEAD or is_contact_role(other) or labelled else ColumnOwner.UNSURE
+        )

@@ -22,33 +22,33 @@ from mulin.core.notifications import ports, rules
 from mulin.core.notifications.models import Channel
 from mulin.core.records.days import to_local_date
 from mulin.project import addresses, server_reports
-from mulin.project.upkeep.alarms import alarms
-from mulin.project.upkeep.facts import gather
-from mulin.project.upkeep.owed import failed_nights
+from mulin.project.upkeep.alarms import list_operator_alarms
+from mulin.project.upkeep.facts import collect_system_status
+from mulin.project.upkeep.owed import list_failed_nightly_jobs
 
-EVERY = 10  # minutes; the first ones also give a machine that was off the time to catch up
+CHECK_INTERVAL_MINUTES = 10  # minutes; the first ones also give a machine that was off the time to catch up
 log = logging.getLogger(__name__)
 
 
-def recipients() -> list[tuple[Channel, str]]:
+def list_alert_recipients() -> list[tuple[Channel, str]]:
     """List the (channel, address) pairs configured in MULIN_ALERT_TO."""
     return [
         (Channel.EMAIL if "@" in to else Channel.SMS, to)
-        for to in addresses.items(os.environ.get("MULIN_ALERT_TO", ""))
+        for to in addresses.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
     ]
 
 
-def troubles(now: datetime) -> list[str]:
+def list_grave_problems(now: datetime) -> list[str]:
     """List the problems that need an operator today, one sentence each."""
     try:
-        found = [str(one.what) for one in alarms(gather(now), now) if one.grave]
-        return [_("夜里的备份、演练或核对没有做成。"), *found] if failed_nights().exists() else found
+        found = [str(one.what) for one in list_operator_alarms(collect_system_status(now), now) if one.grave]
+        return [_("夜里的备份、演练或核对没有做成。"), *found] if list_failed_nightly_jobs().exists() else found
     except Error:
         connections.close_all()
         return [_("连不上数据库。")]
 
 
-def _was_sent(key: str) -> bool:
+def _was_alert_sent(key: str) -> bool:
     """Return whether another server has sent this alert; in doubt, return False so that it goes out twice."""
     with suppress(storage.StorageUnavailable, OSError):
         return (
@@ -57,13 +57,13 @@ def _was_sent(key: str) -> bool:
     return False
 
 
-def _mark_sent(key: str) -> None:
+def _mark_alert_sent(key: str) -> None:
     with suppress(storage.StorageUnavailable, OSError):
         if servers.supports_multiple_servers():
             storage.save_file(f"{server_reports.FOLDER}{key}.alert", b"sent")
 
 
-class Alerts:
+class AlertSender:
     """A sender of operator alerts that remembers which ones this worker has sent today."""
 
     def __init__(self) -> None:
@@ -73,20 +73,20 @@ class Alerts:
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
         self.minutes += 1
-        if self.minutes % EVERY or not recipients() or rules.skip_quiet_hours(now) != now:
+        if self.minutes % CHECK_INTERVAL_MINUTES or not list_alert_recipients() or rules.skip_quiet_hours(now) != now:
             return
-        found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else troubles(now)
+        found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else list_grave_problems(now)
         today, host = to_local_date(now), next(iter(settings.ALLOWED_HOSTS), "")
-        for (way, to), trouble in product(recipients(), found):
+        for (way, to), trouble in product(list_alert_recipients(), found):
             port = ports.find_channel_backend(way)
             if port is None or self.sent.get((to, trouble)) == today:
                 continue
             text = f"{host} {trouble}" if way == Channel.EMAIL else trouble  # SMS providers refuse a host name
             key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:32]
             try:
-                if not _was_sent(key):
+                if not _was_alert_sent(key):
                     port.send(to=to, text=text, key=key)
-                    _mark_sent(key)
+                    _mark_alert_sent(key)
             except Exception:  # whatever one gateway raises, the other recipients are still told
                 log.exception("an alert was not sent")
             else:

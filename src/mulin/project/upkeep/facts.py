@@ -23,15 +23,15 @@ from mulin.core.records.queries import find_latest_sealed_day
 from mulin.project import server_reports
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.status import Backup, Drill
+from mulin.project.backup.status import BackupSummary, DrillResult
 from mulin.project.district import queries as district
 from mulin.project.nightly import VERIFY
 
-SIGN = "worker"  # a file in the home folder; its time is the worker's last sign of life
+HEARTBEAT_FILE = "worker"  # a file in the home folder; its time is the worker's last sign of life
 
 
 @dataclass(frozen=True)
-class Verified:
+class VerificationResult:
     """The result of the last nightly verification of the register."""
 
     at: datetime
@@ -40,7 +40,7 @@ class Verified:
 
 
 @dataclass(frozen=True)
-class Facts:
+class SystemStatus:
     """The values that the operator's page shows and its alarms are based on; sizes are in bytes."""
 
     production: bool
@@ -54,12 +54,12 @@ class Facts:
     overdue_since: datetime | None
     worker_seen: datetime | None
     failed_lately: int
-    verified: Verified | None
+    verified: VerificationResult | None
     backups_on: bool
     backups_unreadable: str
     encrypted: bool
-    backup: Backup | None
-    drill: Drill | None
+    backup: BackupSummary | None
+    drill: DrillResult | None
     written: datetime | None
     sealed_day: date | None
     sealed_code: str
@@ -71,7 +71,7 @@ class Facts:
     silent_streets: int = 0
 
 
-def mulin_version() -> str:
+def get_mulin_version() -> str:
     """Return the version of the installed package, or of the source tree it runs from."""
     try:
         return version("mulin")
@@ -82,7 +82,7 @@ def mulin_version() -> str:
         return str(tomllib.loads(project.read_text(encoding="utf-8"))["project"]["version"]) if project.exists() else ""
 
 
-def _database() -> tuple[str, int]:
+def _get_database_version_and_size() -> tuple[str, int]:
     """Return the database engine's name with its version, and the size of the data in bytes."""
     if connection.vendor == "sqlite":
         file = Path(connection.settings_dict["NAME"])
@@ -97,23 +97,23 @@ def _database() -> tuple[str, int]:
     return f"PostgreSQL {number.split()[0]}", int(size or 0)
 
 
-def _verified() -> Verified | None:
+def _find_last_verification() -> VerificationResult | None:
     row = Job.objects.filter(kind=VERIFY, state=State.DONE).order_by("-ended_at").first()
     if row is None or row.ended_at is None:
         return None
     told = json.loads(row.told)
-    return Verified(row.ended_at, told["found"], told["rows"])
+    return VerificationResult(row.ended_at, told["found"], told["rows"])
 
 
-def _worker_seen() -> datetime | None:
+def _find_worker_heartbeat() -> datetime | None:
     """Return the time of the worker's last heartbeat; None if it never ran on this machine."""
     try:
-        return datetime.fromtimestamp((settings.HOME / SIGN).stat().st_mtime, UTC)
+        return datetime.fromtimestamp((settings.HOME / HEARTBEAT_FILE).stat().st_mtime, UTC)
     except OSError:
         return None
 
 
-def _is_store_away() -> bool:
+def _is_store_unreachable() -> bool:
     try:
         storage.get_file_size(server_reports.FOLDER + "owner")
     except storage.StorageUnavailable:
@@ -121,9 +121,9 @@ def _is_store_away() -> bool:
     return False
 
 
-def gather(now: datetime) -> Facts:
+def collect_system_status(now: datetime) -> SystemStatus:
     """Collect the status of the database, the disk, the worker and the backups."""
-    database, size = _database()
+    database, size = _get_database_version_and_size()
     disk = shutil.disk_usage(settings.HOME)
     latest = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
     heads = list(Chain.objects.order_by("name").annotate(written=latest).values_list("name", "seq", "head", "written"))
@@ -131,17 +131,20 @@ def gather(now: datetime) -> Facts:
     overdue = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
     unreadable, plan = "", None
     try:
-        plan = status.plan()
+        plan = status.read_backup_settings()
     except Unusable as no:
         unreadable = str(no)
-    store_away = _is_store_away()
-    reports = [] if store_away else server_reports.load_all()
+    store_away = _is_store_unreachable()
+    reports = [] if store_away else server_reports.load_server_reports()
     only_here = plan.root if plan and store_away else None
-    backup = status.last_backup(only_here) if plan else None
-    seen = [_worker_seen(), *(datetime.fromisoformat(one["worked_at"]) for one in reports if "worked_at" in one)]
-    return Facts(
+    backup = status.find_latest_backup(only_here) if plan else None
+    seen = [
+        _find_worker_heartbeat(),
+        *(datetime.fromisoformat(one["worked_at"]) for one in reports if "worked_at" in one),
+    ]
+    return SystemStatus(
         production=settings.PRODUCTION,
-        mulin=mulin_version(),
+        mulin=get_mulin_version(),
         database=database,
         python=platform.python_version(),
         database_size=size,
@@ -151,15 +154,15 @@ def gather(now: datetime) -> Facts:
         overdue_since=overdue,
         worker_seen=max(filter(None, seen), default=None),
         failed_lately=Job.objects.filter(state=State.FAILED, ended_at__gte=now - timedelta(days=7)).count(),
-        verified=_verified(),
+        verified=_find_last_verification(),
         backups_on=bool(plan and plan.on),
         backups_unreadable=unreadable,
         encrypted=bool(plan and plan.recipient),
         backup=backup,
-        copy_missing=bool(plan and backup and not status.is_copied(plan, backup)),
+        copy_missing=bool(plan and backup and not status.is_backup_mirrored(plan, backup)),
         store_away=store_away,
-        servers_differ=any(one.get("conflict") and server_reports.is_recent(one, now) for one in reports),
-        drill=status.last_drill(only_here) if plan else None,
+        servers_differ=any(one.get("conflict") and server_reports.is_report_recent(one, now) for one in reports),
+        drill=status.find_latest_drill(only_here) if plan else None,
         written=heads[0][3] if heads else None,
         sealed_day=day.date if day else None,
         sealed_code=day.code if day else "",

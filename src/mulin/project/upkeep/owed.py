@@ -17,23 +17,23 @@ from mulin.project.backup.schedule import BACKUP, DRILL
 from mulin.project.nightly import VERIFY
 
 
-def failed_nights() -> QuerySet[Job]:
+def list_failed_nightly_jobs() -> QuerySet[Job]:
     """Return the backup, drill and verification jobs whose most recent run failed."""
     later = Job.objects.filter(kind=OuterRef("kind"), pk__gt=OuterRef("pk"), state__in=[State.DONE, State.FAILED])
     return Job.objects.filter(~Exists(later), kind__in=[BACKUP, DRILL, VERIFY], state=State.FAILED)
 
 
-def _rows(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
-    return gate.filter_visible(failed_nights(), viewer, "read")
+def _list_visible_failed_jobs(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
+    return gate.filter_visible(list_failed_nightly_jobs(), viewer, "read")
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
         owed.TaskType(
             name="upkeep.night",
             title=_("夜里的备份、演练或核对没有做成，请看原因"),
             verb=RUN,
-            rows=_rows,
+            rows=_list_visible_failed_jobs,
             day="ended_at",
             text=Value(""),
             key="uuid",

@@ -7,6 +7,6 @@ from django.urls import path
 from mulin.project.upkeep import views
 
 urlpatterns = [
-    path("desk/upkeep/", views.upkeep, name="upkeep"),
-    path("desk/upkeep/<uuid:uuid>/again/", views.again, name="upkeep-again"),
+    path("desk/upkeep/", views.show_system_status, name="upkeep"),
+    path("desk/upkeep/<uuid:uuid>/again/", views.retry_failed_job, name="upkeep-again"),
 ]

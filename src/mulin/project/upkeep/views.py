@@ -26,17 +26,17 @@ from mulin.core.workbench import (
     ListTab,
     serve_list,
 )
-from mulin.project.upkeep.alarms import alarms
-from mulin.project.upkeep.facts import gather
+from mulin.project.upkeep.alarms import list_operator_alarms
+from mulin.project.upkeep.facts import collect_system_status
 
-ROWS = 20
+PAGE_SIZE = 20
 
 
 @declare_page_access(verb="system.run")
-def upkeep(request: Request) -> HttpResponse:
+def show_system_status(request: Request) -> HttpResponse:
     """Show the background jobs, the last backup and drill, disk and database usage, and any alarms."""
     viewer, now = request.viewer, timezone.now()
-    facts, counts = gather(now), queries.count_jobs_by_state(viewer)
+    facts, counts = collect_system_status(now), queries.count_jobs_by_state(viewer)
     listing = Listing(
         title=_("运行状态"),
         rows=queries.list_visible_jobs(viewer, state=""),
@@ -50,23 +50,25 @@ def upkeep(request: Request) -> HttpResponse:
                 _("后台任务"), lambda job: Cell(kinds.get_job_title(job), reverse("jobs:progress", args=[job.uuid]))
             ),
             Column(_("计划时间"), "due_at", sort="due_at"),
-            Column(_("状态"), _describe_state),
-            Column(_("说明"), _describe_outcome, wraps=True),
+            Column(_("状态"), _build_job_state_cell),
+            Column(_("说明"), _describe_job_outcome, wraps=True),
             Column(_("操作"), _build_retry_button),
         ],
         export=None,
         links=[Link(_("资料保存期限"), reverse("records:retention"))],
-        per_page=ROWS,
+        per_page=PAGE_SIZE,
     )
-    return serve_list(request, listing, "upkeep/upkeep.html", {"facts": facts, "alarms": alarms(facts, now)})
+    return serve_list(
+        request, listing, "upkeep/upkeep.html", {"facts": facts, "alarms": list_operator_alarms(facts, now)}
+    )
 
 
-def _describe_state(job: Job) -> Cell:
+def _build_job_state_cell(job: Job) -> Cell:
     progress = f"{job.done}/{job.size}" if job.state == State.RUNNING and job.size else ""
     return Cell(job.get_state_display(), note=progress, style="tag tag--warm" if job.state == State.FAILED else "")
 
 
-def _describe_outcome(job: Job) -> str:
+def _describe_job_outcome(job: Job) -> str:
     if job.state == State.FAILED:
         return render_to_string("jobs/why.html", {"job": job})
     return _("，").join(f"{word} {number}" for word, number in kinds.list_job_counters(job))
@@ -79,7 +81,7 @@ def _build_retry_button(job: Job) -> Cell:
 
 
 @declare_page_access(verb="system.run", get=False, post=True)
-def again(request: Request, uuid: UUID) -> HttpResponse:
+def retry_failed_job(request: Request, uuid: UUID) -> HttpResponse:
     """Queue a failed background job to run again."""
     viewer = request.viewer
     with refusal_as_message(request):

@@ -38,7 +38,7 @@ def create_account_statement(*, books: Books, first: date, last: date, by: Viewe
             kind=Statement.Kind.ACCOUNT,
             first=first,
             last=last,
-            content=canon.dumps(board.build_board_content(books, first, last, held.today)),
+            content=canon.to_canonical_json(board.build_board_content(books, first, last, held.today)),
             upto=queries.list_money_lines(books).aggregate(upto=Max("pk"))["upto"] or 0,
         )
         return _get_or_create_statement(
@@ -58,7 +58,9 @@ def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> State
         }
         if any(row.kind for row in rows):
             content["members"] = sum(not row.kind for row in rows)
-        row = Statement(kind=Statement.Kind.MEMBERS, first=held.today, last=held.today, content=canon.dumps(content))
+        row = Statement(
+            kind=Statement.Kind.MEMBERS, first=held.today, last=held.today, content=canon.to_canonical_json(content)
+        )
         return _get_or_create_statement(held, row, "的成员名单")
 
 

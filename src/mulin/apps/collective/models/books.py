@@ -54,7 +54,7 @@ class Entered(models.Model):
         """Return the SHA-256 hash of the row's `FACTS` fields and of the `OPTIONAL` fields that are set."""
         facts = [str(getattr(self, name)) for name in ("uuid", *self.FACTS.split())]
         facts += [f"{name}={value}" for name in self.OPTIONAL.split() if (value := getattr(self, name))]
-        return hashlib.sha256(canon.write(facts).encode()).hexdigest()
+        return hashlib.sha256(canon.encode_json_unchecked(facts).encode()).hexdigest()
 
 
 class Books(Entered):

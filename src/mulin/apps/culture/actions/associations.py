@@ -313,8 +313,8 @@ def _store_annual_account(writer: RegisterWriter, row: Association, year: int) -
         asdict(queries.compute_annual_figures(row, year, today)),
         year < today.year or row.state == filing.CLOSED,
     )
-    if not row.accounts.filter(year=year, figures=canon.dumps(figures), whole=whole).exists():
-        said = {"figures": canon.dumps(figures), "whole": whole, "posted_on": today}
+    if not row.accounts.filter(year=year, figures=canon.to_canonical_json(figures), whole=whole).exists():
+        said = {"figures": canon.to_canonical_json(figures), "whole": whole, "posted_on": today}
         YearAccount.objects.update_or_create(association=row, year=year, defaults=said)
         writer.add_entry(row.thread, "association_account", {"year": year, "whole": whole, "figures": figures})
         writer.update_thread(row.thread)

@@ -42,7 +42,7 @@ class SignUpReceipt(NamedTuple):
 
 
 def _serialize_receipt(number: str, receipt: SignUpReceipt) -> str:
-    return f"{number}\n{receipt.code}\n{canon.read_code(receipt.secret)}"
+    return f"{number}\n{receipt.code}\n{canon.normalize_typed_code(receipt.secret)}"
 
 
 def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | None:
@@ -121,7 +121,7 @@ def sign_up_without_card(
     # The name is part of the token: whoever goes back a page to sign up her husband sends the same one again.
     token = tokens.compute_mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
     # Derived from the token, so a repeated submission gets the same receipt although only its MAC is stored.
-    secret = canon.code(tokens.compute_mac("sign-up-secret", token), 8, 4)
+    secret = canon.compute_check_code(tokens.compute_mac("sign-up-secret", token), 8, 4)
     with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as held:
         if held.earlier_result is not None:
             return SignUpReceipt(held.earlier_result, secret)

@@ -68,7 +68,7 @@ class Lesson(models.Model):
     def digest(self) -> str:
         """Return the SHA-256 of the lesson's whole content, as recorded in its publication entry."""
         said = [self.title, self.teacher, self.text, self.captions, self.film, self.sound]
-        return hashlib.sha256(canon.dumps(said).encode()).hexdigest()
+        return hashlib.sha256(canon.to_canonical_json(said).encode()).hexdigest()
 
     @property
     def parts(self) -> list[tuple[bool, str]]:

@@ -99,7 +99,7 @@ def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[Attenda
 
 def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
     """Compute a short code of an attendance list; if paper and screen differ, rows shifted since printing."""
-    return canon.code(" ".join(line.key for line in found), 4)
+    return canon.compute_check_code(" ".join(line.key for line in found), 4)
 
 
 def list_unconfirmed_shifts() -> QuerySet[Presence]:

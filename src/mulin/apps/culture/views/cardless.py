@@ -101,7 +101,7 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
     Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
     """
     number, address = file.row.number, limits.get_client_ip(request)
-    secret = canon.read_code(typed["secret"])
+    secret = canon.normalize_typed_code(typed["secret"])
     receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in buckets.items():

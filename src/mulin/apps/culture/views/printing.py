@@ -23,7 +23,7 @@ from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
 from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import Piece
-from mulin.engines.typeset.press import Name
+from mulin.engines.typeset.press import DocumentKind
 
 PURPOSES = {
     "slip": gettext_noop("打印报名条"),
@@ -55,7 +55,7 @@ def download_activity_poster(request: Request, number: str, name: str) -> HttpRe
 
 
 def _serve_pdf_with_names(
-    name: str, row: Activity, kind: Name, made: Piece | Sequence[Piece], people: Iterable[Person | None]
+    name: str, row: Activity, kind: DocumentKind, made: Piece | Sequence[Piece], people: Iterable[Person | None]
 ) -> HttpResponse:
     discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
     return render_pdf_response(kind, made, file=name, place_path=row.place_path, discloses=discloses)

@@ -15,7 +15,7 @@ from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
-from mulin.engines.text.initials import begins, initials
+from mulin.engines.text.initials import get_pinyin_initials, matches_pinyin_initials
 
 MAX_MATCHES = 8  # who could be meant, as many as one sees at a glance
 
@@ -56,7 +56,7 @@ def list_room_attendees(
             n=numbers[str(row.uuid)],
             name=row.name,
             note=_describe_affiliation(row),
-            letters=initials(row.name),
+            letters=get_pinyin_initials(row.name),
             here=str(row.uuid) in there,
             votes=rules.has_voting_right(procedure, state, seat),
             chairs=str(row.uuid) == state.chair,
@@ -85,7 +85,11 @@ def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAtte
         if one is not None and (not rest.strip() or build_name_key(rest) == build_name_key(one.name)):
             return one
     key = build_name_key(text)
-    found = [one for one in people if key in build_name_key(one.name) or (key.isascii() and begins(one.name, key))]
+    found = [
+        one
+        for one in people
+        if key in build_name_key(one.name) or (key.isascii() and matches_pinyin_initials(one.name, key))
+    ]
     found = [one for one in found if build_name_key(one.name) == key] or found
     found = [one for one in found if one.here] or found
     if not found:

@@ -34,7 +34,7 @@ from mulin.core.pdf_response import render_pdf_response
 from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines import typeset
-from mulin.engines.typeset.press import Name
+from mulin.engines.typeset.press import DocumentKind
 
 MAX_COPIES = 200  # slips or ballots in one run
 
@@ -87,7 +87,7 @@ class MeetingPrintoutType:
     """A kind of meeting printout: its title, sheet type and builder; `kept` restricts it to staff."""
 
     title: str | Promise
-    kind: Name
+    kind: DocumentKind
     make: Callable[[PrintoutRequest], PrintoutPieces]
     kept: bool = False
     discloses: Callable[[PrintoutRequest], Disclosure] = lambda _asked: (

@@ -40,7 +40,7 @@ CODE_LENGTH = 8
 
 def compute_seat_code(seat: Seat) -> str:
     """Return the access code printed for a seat at a counting table."""
-    return canon.code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
+    return canon.compute_check_code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
 def _create_table_seat(held: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
@@ -59,7 +59,7 @@ def _create_table_seat(held: ElectionTransaction, table: Table, role: str, who: 
             said = _("%(name)s 已经是第 %(table)s 桌的%(role)s，一个人只能坐一个位子。")
             raise Refusal(said % {"name": name, "table": other.table.order, "role": other.get_role_display()})
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
-    seat.code_mac = tokens.compute_mac("seat-code", canon.read_code(compute_seat_code(seat)))
+    seat.code_mac = tokens.compute_mac("seat-code", canon.normalize_typed_code(compute_seat_code(seat)))
     seat.save()
 
 

@@ -21,7 +21,7 @@ from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Capacity
 from mulin.core.places.normal import build_name_key
 from mulin.core.records.writing import load_thread_entries
-from mulin.engines.text.strokes import stroke_key
+from mulin.engines.text.strokes import get_stroke_sort_key
 
 ELECTION_RELATIONS = ("thread", "place", "group", "meeting__thread")
 WRITE_IN_PREFIX = "+"  # before a name written in that belongs to no candidate yet
@@ -51,7 +51,7 @@ class ElectionFile:
     def sort_by_stroke_order(self, keys: Iterable[str]) -> list[str]:
         """Sort candidate keys into ballot order, by the strokes of their names."""
         rows = self.candidates
-        return sorted(keys, key=lambda key: (stroke_key(rows[key].name), stroke_key(rows[key].note)))
+        return sorted(keys, key=lambda key: (get_stroke_sort_key(rows[key].name), get_stroke_sort_key(rows[key].note)))
 
     def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
         """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody.
@@ -128,7 +128,7 @@ def get_election_file_or_404(number: str, viewer: Viewer, purpose: str = "read")
 
 
 def _hash_canonical_json(*parts: Any) -> str:
-    return hashlib.sha256(canon.dumps(parts).encode()).hexdigest()
+    return hashlib.sha256(canon.to_canonical_json(parts).encode()).hexdigest()
 
 
 def compute_spelling_digest(name: str) -> str:

@@ -11,7 +11,7 @@ from mulin.apps.election.queries.file import WRITE_IN_PREFIX, ElectionFile
 from mulin.core.people.models import Person
 from mulin.core.places.normal import build_name_key
 from mulin.engines import tally
-from mulin.engines.text.initials import sound_alike
+from mulin.engines.text.initials import names_sound_alike
 
 
 @dataclass(frozen=True)
@@ -48,5 +48,5 @@ def suggest_spelling_merges(file: ElectionFile, sums: tally.Sums) -> list[Spelli
         if key.startswith(WRITE_IN_PREFIX) or not file.candidates[key].stands
         for other in names
         if build_name_key(name) != build_name_key(names[other])
-        and sound_alike(build_name_key(name), build_name_key(names[other]))
+        and names_sound_alike(build_name_key(name), build_name_key(names[other]))
     ]

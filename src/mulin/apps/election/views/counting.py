@@ -74,7 +74,7 @@ def _open_seat_with_code(request: Request, code: str) -> Seat:
         _("试的次数太多了，请过十分钟再试。"),
     )
     rows = Seat.objects.filter(
-        code_mac__in=tokens.compute_macs_for_all_keys("seat-code", canon.read_code(code)), relieved=False
+        code_mac__in=tokens.compute_macs_for_all_keys("seat-code", canon.normalize_typed_code(code)), relieved=False
     )
     seat = rows.exclude(role=Seat.Role.CALLER).first()
     if seat is None:
@@ -136,7 +136,7 @@ def _build_live_seat_context(seat: Seat, file: ElectionFile, vote: Vote) -> dict
         "last": max(progress.first, progress.second) if judges else getattr(progress, seat.role),
         "disputed": disputed,
         "layout": f"{vote.phase} {progress.closed} {sorted(vote.ballot.struck)}",
-        "version": canon.code(f"{progress} {disputed}"),
+        "version": canon.compute_check_code(f"{progress} {disputed}"),
     }
 
 

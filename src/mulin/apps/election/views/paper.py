@@ -23,9 +23,9 @@ from mulin.core.pdf_response import render_pdf_response, typeset_with_local_them
 from mulin.core.records.queries import find_latest_sealed_day
 from mulin.core.submit import refusal_as_message
 from mulin.engines import typeset
-from mulin.engines.typeset.press import Name
+from mulin.engines.typeset.press import DocumentKind
 
-PrintoutBuilders = dict[str, tuple[Name, Callable[[ElectionLetterhead], Sequence[typeset.Piece]]]]
+PrintoutBuilders = dict[str, tuple[DocumentKind, Callable[[ElectionLetterhead], Sequence[typeset.Piece]]]]
 PUBLIC: PrintoutBuilders = {
     "day": ("poster", notices.build_election_day_notice),
     "candidates": ("poster", notices.build_candidates_notice),

@@ -75,7 +75,7 @@ def _create_study(
             title=title,
         )
         study = Study.objects.create(
-            thread=thread, place=place, place_path=place.path, asked=canon.dumps(asked), asked_at=now
+            thread=thread, place=place, place_path=place.path, asked=canon.to_canonical_json(asked), asked_at=now
         )
         writer.add_entry(thread, verb, asked)
         jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{thread.number}", facts={"number": thread.number})
@@ -110,7 +110,7 @@ def compute_study(*, number: str, now: datetime) -> Study:
         if study.thread.state != rules.ASKED:
             return study
         _apply_study_transition(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
-        study.answer, study.proof, study.code, study.found_at = canon.dumps(answer), data, code, now
+        study.answer, study.proof, study.code, study.found_at = canon.to_canonical_json(answer), data, code, now
         study.save(update_fields=["answer", "proof", "code", "found_at"])
     return study
 

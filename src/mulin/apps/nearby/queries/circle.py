@@ -19,7 +19,7 @@ from mulin.core.places.walking import WalkingMap
 from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.workdays import SATURDAY
 from mulin.engines import reach
-from mulin.engines.reach.nearest import whole_seconds
+from mulin.engines.reach.nearest import round_up_to_seconds
 
 
 @dataclass(frozen=True)
@@ -34,7 +34,7 @@ class WalkingTimes:
     def doors(self) -> tuple[NDArray[np.int32], NDArray[np.int32]]:
         """Return the seconds and the nearest facility's index as (buildings, needs) arrays; -1 if unreachable."""
         time, which = self.reach.at(self.ground.doors)
-        return whole_seconds(time), which
+        return round_up_to_seconds(time), which
 
     def facility(self, need: str, which: int) -> Facility:
         """Return the facility of a need with the given index."""

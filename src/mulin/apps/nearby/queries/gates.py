@@ -11,7 +11,7 @@ from mulin.apps.nearby.queries.circle import WalkingTimes
 from mulin.apps.nearby.queries.gaps import NEAR_M, ServiceGap
 from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
 from mulin.engines import reach
-from mulin.engines.reach.nearest import whole_seconds
+from mulin.engines.reach.nearest import round_up_to_seconds
 
 Ints = NDArray[np.int64]
 
@@ -45,7 +45,7 @@ def simulate_new_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: 
     if far[door, place] > NEAR_M:
         return None
     opened = reach.link(known.reach.cost, doors.take([door]), places.take([place]))
-    after = whole_seconds(reach.what_if(known.reach, cost=opened).reach().at(ground.doors)[0])
+    after = round_up_to_seconds(reach.what_if(known.reach, cost=opened).reach().at(ground.doors)[0])
     counted = [column for column, one in enumerate(ground.needs) if one.counts]
     gained = _is_within_ten_minutes(after[:, counted]) & ~_is_within_ten_minutes(known.doors[0][:, counted])
     weights = people.sum(axis=1)

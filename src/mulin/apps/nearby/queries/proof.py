@@ -140,7 +140,7 @@ def compute_proof_code(data: bytes) -> str:
     >>> compute_proof_code(b"") == compute_proof_code(b"0")
     False
     """
-    return canon.code(sha256(data).hexdigest(), 16)
+    return canon.compute_check_code(sha256(data).hexdigest(), 16)
 
 
 def is_siting_proof_valid(data: bytes, told: str) -> bool:

@@ -113,7 +113,7 @@ def _pack_room_plan(
         "served": [[*key, people] for key, people in plan.served.items()],
         "figures": [plan.unmet, plan.lower_bound, plan.proven],
     }
-    return canon.dumps(told).encode()
+    return canon.to_canonical_json(told).encode()
 
 
 def is_room_plan_valid(data: bytes, told: str) -> bool:

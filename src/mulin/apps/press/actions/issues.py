@@ -36,8 +36,8 @@ from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Changed, require
 from mulin.engines.typeset import BadSheet
-from mulin.engines.typeset.newspaper import Dropped, Layout, page_pictures, spread
-from mulin.engines.typeset.newspaper import printed as sheet_of
+from mulin.engines.typeset.newspaper import DroppedStory, Layout, fit_to_fewest_pages, render_issue_pngs
+from mulin.engines.typeset.newspaper import render_issue_pdf as sheet_of
 
 PUBLISH, JOB = "press.publish", "press.layout"
 FIRST_ISSUE_PERIOD = timedelta(days=92)  # what the first issue looks back on
@@ -205,7 +205,7 @@ def _fit_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetim
             refused[piece.key] = str(wrong)
     require(stories, _("还没有稿子可以排。"))
     standing = {story.key for story in stories}
-    layout = spread(
+    layout = fit_to_fewest_pages(
         stories,
         (issue.pages,) if issue.pages else PAGES,
         pins={key: page for key, page in pins.items() if key in standing},
@@ -256,7 +256,7 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     renamed = _apply_permit_to_issue(issue, now)
     paper = queries.build_masthead(issue, now)
     made = sheet_of(paper, laid.layout)
-    pictures = [compress_page_image(png) for png in page_pictures(paper, laid.layout, ppi=PPI)]
+    pictures = [compress_page_image(png) for png in render_issue_pngs(paper, laid.layout, ppi=PPI)]
     pages = map_pieces_to_start_pages(laid.layout)
     missing = [_("这些字没有字体，印成编号：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []
     with transaction.atomic():
@@ -267,13 +267,15 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
         standing = queries.assign_pieces_to_pages(laid.pieces, pages)
         current.name, current.permit, current.licence = issue.name, issue.permit, issue.licence
         current.content = composing.dump_pieces(standing)
-        current.remarks = canon.dumps(
+        current.remarks = canon.to_canonical_json(
             [*renamed, *missing, *_warn_about_unchecked_photos(standing), *laid.layout.remarks]
         )
         current.white = round(laid.layout.white_percent * 10)
         current.sheet, current.laid, current.laid_at, current.state = made.pdf, version, now, Issue.State.PROOF
         current.save()
-        _record_slot_placement(current, pages, [*laid.layout.dropped, *(Dropped(*one) for one in laid.refused.items())])
+        _record_slot_placement(
+            current, pages, [*laid.layout.dropped, *(DroppedStory(*one) for one in laid.refused.items())]
+        )
         replace_page_images(current, pictures)
     return True
 
@@ -289,7 +291,7 @@ def replace_page_images(issue: Issue, pictures: list[bytes]) -> None:
     Page.objects.bulk_create(Page(issue=issue, number=number, picture=one) for number, one in enumerate(pictures, 1))
 
 
-def _record_slot_placement(issue: Issue, pages: dict[str, int], dropped: list[Dropped]) -> None:
+def _record_slot_placement(issue: Issue, pages: dict[str, int], dropped: list[DroppedStory]) -> None:
     """Store on each slot the page its piece is on, or the reason it was left out."""
     reasons = {one.key: one.reason for one in dropped}
     slots = list(issue.slots.all())

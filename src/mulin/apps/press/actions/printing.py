@@ -21,12 +21,12 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.refusals import Changed, Refusal, require
 from mulin.engines import typeset
-from mulin.engines.typeset.newspaper import Paper
+from mulin.engines.typeset.newspaper import Newspaper
 
 KIND = "newspaper"  # of the thread under which all issues of a place stand
 
 
-def render_large_print_edition(issue: Issue, paper: Paper) -> bytes:
+def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
     """Render an issue's large-print PDF, with the same legal lines and look as the newspaper."""
     text = editions.build_large_print_text(
         issue.name, issue.number, issue.day, issue.pieces, phone=paper.phone, publisher=paper.publisher

@@ -35,7 +35,7 @@ from mulin.core.places.acts import write_place_entries
 from mulin.core.records import attachments
 from mulin.core.records.locking import lock_row
 from mulin.engines.typeset import BadSheet, NoFont
-from mulin.engines.typeset.newspaper import Layout, page_pictures, printed, spread
+from mulin.engines.typeset.newspaper import Layout, fit_to_fewest_pages, render_issue_pdf, render_issue_pngs
 
 JOB = "press.reprint"
 MAX_PAGES_REPRINTED_INLINE = 2  # pages; setting more would hold the database for seconds, so a job does it
@@ -83,9 +83,13 @@ def _redo_printed_layout(issue: Issue, pages: int, then: datetime) -> Layout:
     pieces, fillers = issue.pieces, queries.list_column_fillers(issue, then)
     photos, pins = queries.read_photo_files(pieces), {piece.key: piece.page for piece in pieces}
     stories = [replace(composing.build_typesetter_story(piece, photos, issue.site), must=True) for piece in pieces]
-    layout = spread(stories, [pages], pins=pins, seed=issue.seed, node_budget=REFIT_NODE_BUDGET, fillers=fillers)
+    layout = fit_to_fewest_pages(
+        stories, [pages], pins=pins, seed=issue.seed, node_budget=REFIT_NODE_BUDGET, fillers=fillers
+    )
     if layout.dropped:
-        layout = spread(stories, [pages + 1], seed=issue.seed, node_budget=issue.node_budget, fillers=fillers)
+        layout = fit_to_fewest_pages(
+            stories, [pages + 1], seed=issue.seed, node_budget=issue.node_budget, fillers=fillers
+        )
     if layout.dropped:
         raise BadSheet("稿件", layout.dropped[0].reason)
     return layout
@@ -120,8 +124,11 @@ def reprint_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     issue.content = composing.dump_pieces(
         queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
     )
-    made = {Output.Kind.PAPER: printed(paper, layout).pdf, Output.Kind.LARGE: render_large_print_edition(issue, paper)}
-    pictures = [compress_page_image(png) for png in page_pictures(paper, layout, ppi=PPI)]
+    made = {
+        Output.Kind.PAPER: render_issue_pdf(paper, layout).pdf,
+        Output.Kind.LARGE: render_large_print_edition(issue, paper),
+    }
+    pictures = [compress_page_image(png) for png in render_issue_pngs(paper, layout, ppi=PPI)]
     with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
         unchanged = Issue.objects.filter(pk=issue.pk, content=content).exclude(printed_at=None)
         if not issue.outputs.exists() and unchanged.update(content=issue.content):

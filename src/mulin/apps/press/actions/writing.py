@@ -188,7 +188,7 @@ def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str
     with write_to_register(by=SYSTEM, now=now) as writer:
         article = lock_article(uuid, SYSTEM)
         for revision in article.revisions.all():
-            revision.words = canon.dumps(_redact_article_json(revision.words, photos, names))
+            revision.words = canon.to_canonical_json(_redact_article_json(revision.words, photos, names))
             revision.correction = mask_names(revision.correction, names)
             revision.save(update_fields=["words", "correction"])
         for photo in article.photos.all():

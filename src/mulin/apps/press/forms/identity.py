@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.language import choose_localized_name
 from mulin.engines import identity
-from mulin.engines.identity.colour import written
+from mulin.engines.identity.colour import format_hex_colour
 
 HUE_SWATCH_HTML = (
     '<svg class="swatch" viewBox="0 0 24 24" aria-hidden="true" focusable="false">'
@@ -59,7 +59,8 @@ class LogoForm(forms.Form):
         if asked.isdecimal() and 0 <= int(asked) < 360 and int(asked) not in hues:
             hues[int(asked)] = _("现在的颜色")
         chips = [
-            (hue, format_html(HUE_SWATCH_HTML, written(identity.palette(hue).main), name)) for hue, name in hues.items()
+            (hue, format_html(HUE_SWATCH_HTML, format_hex_colour(identity.palette(hue).main), name))
+            for hue, name in hues.items()
         ]
         self.fields["hue"].choices = chips  # type: ignore[attr-defined]
         sprite = reverse("press:motifs")

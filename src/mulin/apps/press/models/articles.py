@@ -84,7 +84,7 @@ class Article(models.Model):
     def words(self) -> str:
         """Return the article's whole content as canonical JSON, which revisions store and the register hashes."""
         names = ("kind", "section", "title", "title_en", "deck", "byline", "blocks")
-        return canon.dumps({name: str(getattr(self, name)) for name in names})
+        return canon.to_canonical_json({name: str(getattr(self, name)) for name in names})
 
     @property
     def digest(self) -> str:

@@ -7,7 +7,7 @@ from functools import cache
 
 from mulin.engines import identity, typeset
 from mulin.engines.identity import lockups
-from mulin.engines.identity.colour import written
+from mulin.engines.identity.colour import format_hex_colour
 
 GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # a PDF each, since a print shop cuts them alike
 
@@ -23,7 +23,7 @@ def load_logo_fonts() -> identity.Type:
 @cache
 def build_pdf_style(face: identity.Face) -> typeset.Look:
     """Build the colours and logo that a community's PDFs use."""
-    main, tint, gold = (written(getattr(face.palette, name)) for name in ("main", "tint", "gold"))
+    main, tint, gold = (format_hex_colour(getattr(face.palette, name)) for name in ("main", "tint", "gold"))
     on_colour = lockups.badge(face, "reversed").svg()
     return typeset.Look(main=main, tint=tint, gold=gold, mark=lockups.badge(face).svg(), reversed=on_colour)
 

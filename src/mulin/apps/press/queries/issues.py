@@ -24,7 +24,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment, Day, Entry
-from mulin.engines.typeset.newspaper import Filler, Paper
+from mulin.engines.typeset.newspaper import Filler, Newspaper
 
 UPCOMING_MEETING_WINDOW = timedelta(days=45)
 
@@ -141,14 +141,14 @@ def _format_imprint(issue: Issue, publisher: str) -> str:
     )
 
 
-def build_masthead(issue: Issue, now: datetime) -> Paper:
+def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     """Build an issue's masthead and footer for the typesetter."""
     own = issue.place.kind == Kind.STREET
     publisher = get_subdistrict_office() if own else get_community_committee(issue.place_path)
     sealed = _find_last_sealed_day(now)
     look = find_print_theme(issue.place_path)
-    return Paper(
-        colour=look.main if look else Paper.colour,
+    return Newspaper(
+        colour=look.main if look else Newspaper.colour,
         mark=look.mark if look else "",
         licence=issue.licence,
         imprint=_format_imprint(issue, publisher.name[:26]),

@@ -90,7 +90,7 @@ def dump_blocks(blocks: Iterable[Block]) -> str:
     >>> dump_blocks([Paragraph("灯亮了。"), Picture(1)])
     '[{"is":"paragraph","text":"灯亮了。"},{"caption":"","is":"photo","photo":1}]'
     """
-    return canon.dumps([{"is": BLOCK_TYPE_NAMES[type(block)], **asdict(block)} for block in blocks])
+    return canon.to_canonical_json([{"is": BLOCK_TYPE_NAMES[type(block)], **asdict(block)} for block in blocks])
 
 
 def _convert_lists_to_tuples(value: Any) -> Any:

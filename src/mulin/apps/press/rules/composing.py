@@ -231,7 +231,7 @@ def dump_pieces(pieces: Iterable[ComposedPiece]) -> str:
     >>> load_pieces(dump_pieces([piece])) == [piece]
     True
     """
-    return canon.dumps([asdict(piece) for piece in pieces])
+    return canon.to_canonical_json([asdict(piece) for piece in pieces])
 
 
 def _convert_lists_to_tuples(value: Any) -> Any:

@@ -60,7 +60,7 @@ class ExportedMethod:
 def dump_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
     """Serialise a working method, then its ancestors, as readable JSON with a check code."""
     body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.plain() for one in cards]}
-    whole = body | {"code": canon.code(canon.dumps(body))}
+    whole = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
     return (json.dumps(whole, ensure_ascii=False, indent=1) + "\n").encode()
 
 
@@ -89,7 +89,7 @@ def _load_checked_json(data: bytes) -> dict[str, Any]:
     require(whole["version"] <= VERSION, _("这个文件是更新的版本做的，请先升级这里的睦邻，再读它。"))
     code = whole.pop("code", "")
     try:
-        fits = canon.code(canon.dumps(whole)) == code
+        fits = canon.compute_check_code(canon.to_canonical_json(whole)) == code
     except (canon.NotCanonical, RecursionError):
         fits = False
     require(fits, _("这个文件在路上坏了，或者被人改过。请对方再发一次。"))

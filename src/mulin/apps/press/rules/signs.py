@@ -37,7 +37,7 @@ def dump_arrows(arrows: Sequence[Arrow]) -> str:
     >>> load_arrows(dump_arrows([Arrow("f", "bus", "车站", "", 90, 3)]))[0].turn
     90
     """
-    return canon.dumps([asdict(arrow) for arrow in arrows])
+    return canon.to_canonical_json([asdict(arrow) for arrow in arrows])
 
 
 def load_arrows(text: str) -> tuple[Arrow, ...]:

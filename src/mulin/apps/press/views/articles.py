@@ -28,7 +28,7 @@ from mulin.core.places.queries import clean_public_place_path, get_community_tit
 from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines import typeset
-from mulin.engines.typeset.glyphs import name_of
+from mulin.engines.typeset.glyphs import describe_character
 
 ROWS, FEED_LENGTH, GONE = 10, 30, 410  # ten: one in large, and rows of three
 NOTICES = 5
@@ -60,7 +60,7 @@ def summarize_article(article: Article) -> str:
 def list_rare_characters(said: Iterable[str]) -> list[tuple[str, str]]:
     """Return the characters that many phones cannot display, each with a name to look it up by."""
     return [
-        (char, name_of(char))
+        (char, describe_character(char))
         for char in dict.fromkeys("".join(said))
         if ord(char) >= FIRST_RARE_CODE_POINT or "\ue000" <= char <= "\uf8ff"
     ]

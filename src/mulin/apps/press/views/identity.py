@@ -28,8 +28,8 @@ LOGO_VARIANTS: dict[str, Callable[[identity.Face], str]] = {
     "mark": lambda face: lockups.badge(face).svg(),
     "lying": lambda face: lockups.lying(face, load_logo_fonts()).svg(),
     "lying-reversed": lambda face: lockups.lying(face, load_logo_fonts(), "reversed").svg(),
-    "standing": lambda face: lockups.standing(face, load_logo_fonts()).svg(),
-    "small": lambda face: lockups.small(face, load_logo_fonts()).svg(),
+    "standing": lambda face: lockups.draw_vertical_logo(face, load_logo_fonts()).svg(),
+    "small": lambda face: lockups.draw_small_logo(face, load_logo_fonts()).svg(),
 }
 
 
@@ -69,4 +69,4 @@ def serve_logo_svg(request: Request, code: str, name: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def serve_motif_sprite(request: Request) -> HttpResponse:
     """Serve all logo motifs as one SVG sprite, each under its code, for the motif picker."""
-    return _build_cacheable_response(request, lockups.sprite(DEFAULT_HUE_AND_MOTIF[0]), SVG)
+    return _build_cacheable_response(request, lockups.render_motif_sprite(DEFAULT_HUE_AND_MOTIF[0]), SVG)

@@ -135,7 +135,7 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
         numbers = [matter.thread.number for matter in found.matters]
         chain = Chain.objects.filter(name=REGISTER).first()
         brief.head = chain.head if chain else canon.GENESIS
-        brief.figures = canon.dumps(
+        brief.figures = canon.to_canonical_json(
             {"figures": found.figures, "rates": rates, "matters": numbers, "cited": list_cited_entries(brief)}
         )
         brief.state, brief.published_at = Brief.State.PUBLISHED, now

@@ -46,6 +46,6 @@ def serialize_brief_content(
     >>> serialize_brief_content(number="BG-1", title="灯", asked="局", ask="换", place="BG/", head="0", counted="{}")[:40]
     '{"ask":"换","asked":"局","counted":"{}","hea'
     """
-    return canon.dumps(
+    return canon.to_canonical_json(
         {"number": number, "title": title, "asked": asked, "ask": ask, "place": place, "head": head, "counted": counted}
     )

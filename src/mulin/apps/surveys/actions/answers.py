@@ -157,7 +157,7 @@ def record_survey_answer(
             stratum=invitation.stratum if invitation else "",
             age=filled.age,
             adults=filled.adults if survey.counting == CountingUnit.PERSON else 1,
-            values=canon.dumps(values),
+            values=canon.to_canonical_json(values),
             person=person if survey.named else None,
             name=filled.name.strip()[:120] if survey.named else "",
             proxy=proxy,

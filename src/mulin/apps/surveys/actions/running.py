@@ -122,7 +122,7 @@ def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "")
 
 
 def save_survey_questions(survey: Survey, questions: list[Question]) -> None:
-    survey.questions = canon.dumps([one.plain() for one in questions])
+    survey.questions = canon.to_canonical_json([one.plain() for one in questions])
     survey.save(update_fields=["questions"])
 
 
@@ -251,7 +251,7 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
         require_survey_state(survey, Survey.State.CLOSED)
         _unlink_answers_from_households(survey)
         results = asking.compute_survey_results(survey)
-        survey.results = canon.dumps(results)
+        survey.results = canon.to_canonical_json(results)
         survey.state, survey.published_at = Survey.State.PUBLISHED, now
         survey.save(update_fields=["results", "state", "published_at"])
         writer.add_entry(

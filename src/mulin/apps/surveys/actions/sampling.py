@@ -47,7 +47,11 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
             least = min(MIN_YEARLY_SAMPLE, sum(counts.values()))
             require(total >= least, _("一年一问至少要抽 %(n)s 户。") % {"n": least})
         sizes = sample.equal(counts, total) if fixed else sample.proportional(counts, total)
-        survey.seed, survey.seed_on, survey.sizes = seed.strip()[:120], to_local_date(now), canon.dumps(sizes)
+        survey.seed, survey.seed_on, survey.sizes = (
+            seed.strip()[:120],
+            to_local_date(now),
+            canon.to_canonical_json(sizes),
+        )
         survey.frame_last = frames.get_last_household_id()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
         facts = {
@@ -61,7 +65,7 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
 
 
 def _hash_sampling_frame(frame: dict[str, list[str]]) -> str:
-    return compute_text_sha256(canon.dumps({stratum: sorted(homes) for stratum, homes in frame.items()}))
+    return compute_text_sha256(canon.to_canonical_json({stratum: sorted(homes) for stratum, homes in frame.items()}))
 
 
 def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
@@ -100,7 +104,7 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
             for order, home in enumerate(chosen, 1)
         ]
         Invitation.objects.bulk_create(rows, batch_size=500)
-        survey.frame = canon.dumps({stratum: len(members) for stratum, members in frame.items()})
+        survey.frame = canon.to_canonical_json({stratum: len(members) for stratum, members in frame.items()})
         survey.save(update_fields=["frame"])
         facts = {"code": code, "day": str(survey.seed_on), "drawn": len(rows), "list": _hash_sampling_frame(frame)}
         writer.add_entry(survey.thread, "survey_drawn", facts)

@@ -291,6 +291,6 @@ def preview_survey_results(request: Request, number: str) -> HttpResponse:
     gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
     if one.state == Survey.State.CLOSED and not asking.find_reopen_deadline(one, timezone.now()):
         with refusal_as_message(request):
-            one.results = canon.dumps(asking.compute_survey_results(one))  # not saved
+            one.results = canon.to_canonical_json(asking.compute_survey_results(one))  # not saved
             return render(request, "surveys/preview.html", {"survey": one, **build_results_context(one)})
     return redirect("surveys:desk", number=one.thread.number)

@@ -16,9 +16,9 @@ def _compute_hmac(key: str, purpose: str, text: str) -> bytes:
 
 def derive_invitation_code(salt: str, key: str) -> str:
     """Derive an invitation's code from its salt, as two groups of four characters."""
-    return canon.code(_compute_hmac(key, "survey-code", salt).hex(), CODE_LENGTH, 4)
+    return canon.compute_check_code(_compute_hmac(key, "survey-code", salt).hex(), CODE_LENGTH, 4)
 
 
 def compute_code_mac(typed: str, key: str) -> str:
     """Return the MAC that is stored for an invitation code, however the code was typed."""
-    return _compute_hmac(key, "survey-mac", canon.read_code(typed)).hex()
+    return _compute_hmac(key, "survey-mac", canon.normalize_typed_code(typed)).hex()

@@ -50,7 +50,9 @@ def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
             raise Refusal(_("还有一张结算单等着同事核对，先把那一张办完。"))
         lines = {one.path: one.open for one in between.compute_community_balances() if one.open}
         require(lines, _("社区之间现在谁也不欠谁。"))
-        row = Clearing.objects.create(lines=canon.dumps(lines), drawn_by=get_ledger_identity(by), drawn_at=now)
+        row = Clearing.objects.create(
+            lines=canon.to_canonical_json(lines), drawn_by=get_ledger_identity(by), drawn_at=now
+        )
         Signature.objects.bulk_create(
             Signature(clearing=row, place=one) for one in Place.objects.filter(path__in=lines)
         )

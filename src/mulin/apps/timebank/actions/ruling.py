@@ -20,7 +20,7 @@ from mulin.core.places.normal import collapse_whitespace
 from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
-from mulin.engines.typeset.dates import english_day, full_day
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 BEGINNING = date(2000, 1, 1)
 
@@ -32,7 +32,7 @@ def _build_rule_set(pack: RulePack, starts_on: date, ends_on: date | None, by: s
         starts_on=starts_on,
         ends_on=ends_on,
         source=pack.texts["source"],
-        figures=canon.dumps(pack.figures),
+        figures=canon.to_canonical_json(pack.figures),
         set_by=by,
         set_at=now,
     )
@@ -67,7 +67,7 @@ def adopt_rule_pack(
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束的日子比开始还早，请核对。"))
     require(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
-    chosen, say = load_rule_packs()[pack], english_day if is_english_active() else full_day
+    chosen, say = load_rule_packs()[pack], format_english_date if is_english_active() else format_chinese_date
     if own:
         chosen = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**chosen.figures, **own})
     with transaction.atomic():

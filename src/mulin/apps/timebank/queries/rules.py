@@ -38,7 +38,9 @@ def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
     """Describe a rule set: a city's pack in its own words, the sub-district's own rules from their figures."""
     pack = load_rule_packs().get(row.pack)
     if pack is not None:
-        same = row.figures == canon.dumps(pack.figures)  # the pack may have been corrected since it was chosen
+        same = row.figures == canon.to_canonical_json(
+            pack.figures
+        )  # the pack may have been corrected since it was chosen
         return RuleSetSummary(
             row.starts_on,
             row.ends_on,

@@ -56,7 +56,7 @@ def download_year_poster(request: Request) -> HttpResponse:
 
 
 def _normalise_certificate_number(typed: str) -> str:
-    plain = canon.read_code(typed)
+    plain = canon.normalize_typed_code(typed)
     return "-".join(plain[start : start + 4] for start in range(0, len(plain), 4))
 
 

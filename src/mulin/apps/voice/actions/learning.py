@@ -118,7 +118,7 @@ def _build_quality_fields(model: Model) -> dict[str, object]:
         "sure": _to_thousandths(quality.filed),
         "sure_right": _to_thousandths(quality.filed_right),
         "margin": round(quality.margin * 1000) if quality.filed else None,
-        "table": canon.dumps(table),
+        "table": canon.to_canonical_json(table),
     }
 
 

@@ -44,7 +44,7 @@ def create_paper_sheets(
         raise Http404
     return Sheet.objects.bulk_create(
         Sheet(
-            code=canon.code(secrets.token_hex(32), CODE_LENGTH, 4),
+            code=canon.compute_check_code(secrets.token_hex(32), CODE_LENGTH, 4),
             form=form,
             place=place,
             place_path=place.path,

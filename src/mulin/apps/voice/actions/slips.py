@@ -44,12 +44,12 @@ def derive_receipt_secret(number: str, key: str) -> str:
     Written in two groups of four (`8K3Q-7M2D`).
     """
     seed = _compute_hmac("slip-secret", f"{number}\n{key}").hex() if key else secrets.token_hex(32)
-    return canon.code(seed, SECRET_LENGTH, 4)
+    return canon.compute_check_code(seed, SECRET_LENGTH, 4)
 
 
 def compute_secret_hmac(number: str, secret: str, key: str = "") -> str:
     """Return the stored HMAC of a receipt secret, under the server's current key or a given former one."""
-    return _compute_hmac("slip-mac", f"{number}\n{canon.read_code(secret)}", key).hex()
+    return _compute_hmac("slip-mac", f"{number}\n{canon.normalize_typed_code(secret)}", key).hex()
 
 
 def is_receipt_secret_valid(voice: Voice, secret: str) -> bool:

@@ -27,7 +27,7 @@ def parse_sheet_code(text: str) -> str:
     """Return the normalised form code from typed text or a QR code's URL, or "" if there is none."""
     if "/" in text:
         text = urlsplit(text.strip()).path.strip("/").rpartition("/")[2]
-    signs = canon.read_code(text)
+    signs = canon.normalize_typed_code(text)
     return f"{signs[:4]}-{signs[4:]}" if len(signs) == CODE_LENGTH else ""
 
 

@@ -28,7 +28,9 @@ LONGEST_NAME = 40
 def compute_grid_version(grid: Grid) -> str:
     """Return a fingerprint of a grid and its places, used to detect concurrent edits."""
     places = sorted(grid.links.values_list("place__path", flat=True))
-    return hashlib.sha256(canon.dumps([grid.name, grid.worker, grid.phone, places]).encode()).hexdigest()[:16]
+    return hashlib.sha256(canon.to_canonical_json([grid.name, grid.worker, grid.phone, places]).encode()).hexdigest()[
+        :16
+    ]
 
 
 def _validate_and_save_grid(grid: Grid, name: str, places: Collection[Place], now: datetime) -> Grid:

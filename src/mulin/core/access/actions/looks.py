@@ -73,14 +73,14 @@ def hash_access_log_rows(looks: Iterable[Look]) -> tuple[int, str]:
             "viewer": row.viewer,
             "at": format_chain_timestamp(row.at),
         }
-        total.update(canon.dumps(line).encode() + b"\n")
+        total.update(canon.to_canonical_json(line).encode() + b"\n")
         count += 1
     return count, total.hexdigest()
 
 
 def build_seal_text(*, seq: int, hour: datetime, last_id: int, count: int, looks: str) -> str:
     """Return the canonical text that the hash of an access log seal covers."""
-    return canon.dumps(
+    return canon.to_canonical_json(
         {"seq": seq, "hour": format_chain_timestamp(hour), "last": last_id, "count": count, "looks": looks}
     )
 
@@ -123,7 +123,7 @@ def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
             last_id=last,
             count=count,
             previous=chain.head,
-            hash=canon.link(chain.head, text),
+            hash=canon.compute_chain_hash(chain.head, text),
         )
         chain.seq, chain.head = seq, seal.hash
         chain.save(update_fields=["seq", "head"])
@@ -171,7 +171,7 @@ def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> in
             rows = Look.objects.filter(pk__gt=before, pk__lte=seal.last_id).order_by("pk")
             count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
             text = build_seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks)
-            if canon.link(seal.previous, text) != seal.hash or now < seal.hour + HOUR + MINIMUM_RETENTION:
+            if canon.compute_chain_hash(seal.previous, text) != seal.hash or now < seal.hour + HOUR + MINIMUM_RETENTION:
                 break
             LookTombstone.objects.create(seal=seal, first_id=before + 1, last_id=seal.last_id, looks=looks, at=now)
             rows.delete()

@@ -143,8 +143,8 @@ def override_procedure_locally(
             place=place,
             code=code,
             starts_on=starts_on,
-            figures=canon.dumps(own),
-            sources=canon.dumps({name: sources[name] for name in own}),
+            figures=canon.to_canonical_json(own),
+            sources=canon.to_canonical_json({name: sources[name] for name in own}),
             set_by=by.ref,
             set_at=now,
         )

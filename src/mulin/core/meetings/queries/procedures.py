@@ -23,8 +23,8 @@ def build_procedure_columns(rules: Any) -> dict[str, Any]:
         "code": rules.code,
         "starts_on": rules.starts_on,
         **{name: getattr(rules, name, "") for name in ("title", "title_en", "kind")},
-        "facts": canon.dumps({name: fact for name, fact in rules.facts().items() if name != "sources"}),
-        "sources": canon.dumps(dict(rules.sources)),
+        "facts": canon.to_canonical_json({name: fact for name, fact in rules.facts().items() if name != "sources"}),
+        "sources": canon.to_canonical_json(dict(rules.sources)),
     }
 
 

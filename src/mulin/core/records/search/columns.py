@@ -9,7 +9,7 @@ from operator import and_, or_
 
 from django.db.models import Q
 
-from mulin.engines.text.questions import Spellings, build_number_pattern, read_question
+from mulin.engines.text.questions import Spellings, build_number_pattern, parse_search_question
 from mulin.engines.text.tokens import normal
 
 
@@ -31,7 +31,7 @@ def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
         each = [_build_word_filter(ways, columns) for ways in words]
         return reduce(and_, each) if each else Q(pk__in=[])
 
-    found = contain(read_question(text))
+    found = contain(parse_search_question(text))
     # Columns are stored as written, so full-width signs are also looked for as they were typed.
     typed = text.replace("\x00", " ").split()
     return (
@@ -44,4 +44,6 @@ def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
 def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:
     """Return whether every search word occurs in one of the texts."""
     whole = "\n".join(map(normal, texts))
-    return all(re.search(build_number_pattern(ways) or re.escape(ways[0]), whole) for ways in read_question(text))
+    return all(
+        re.search(build_number_pattern(ways) or re.escape(ways[0]), whole) for ways in parse_search_question(text)
+    )

@@ -18,8 +18,8 @@ from mulin.core.records.models import Findable
 from mulin.core.records.search.columns import build_regex_filter
 from mulin.core.records.search.kinds import KEYS_PER_KIND, compute_key_range_start, get_search_columns
 from mulin.core.records.terms import OVERFLOW_TERM, encode_tag_as_term
-from mulin.engines.text.questions import build_number_pattern, read_question
-from mulin.engines.text.tokens import Query, query, query_any
+from mulin.engines.text.questions import build_number_pattern, parse_search_question
+from mulin.engines.text.tokens import Query, build_query_from_spellings, query
 
 ROWS = Findable._meta.db_table  # noqa: SLF001 - Django's documented options
 FTS_TABLE = "records_found"  # SQLite's full-text table over it
@@ -118,10 +118,10 @@ def filter_by_search(
     """Filter rows to those that contain every search word and one of the `marks`, if given; newest first.
 
     With no word and no mark it returns every row, newest first. `few` says that hardly any word occurs in
-    many rows of the kind, as with names. The words are parsed as people type them (`read_question`);
+    many rows of the kind, as with names. The words are parsed as people type them (`parse_search_question`);
     `exact` takes them literally.
     """
-    asked = query(words[:LONGEST]) if exact else query_any(read_question(words[:LONGEST]))
+    asked = query(words[:LONGEST]) if exact else build_query_from_spellings(parse_search_question(words[:LONGEST]))
     if not asked and not marks:
         return queryset.order_by("-pk")
     queryset = _exclude_longer_numbers(queryset, asked, get_search_columns(kind))

@@ -3,58 +3,72 @@
 from __future__ import annotations
 
 from mulin.engines.identity.motifs.shape import Shape
-from mulin.engines.identity.outline import around, box, disc, joined, path, petal
+from mulin.engines.identity.outline import (
+    build_circle,
+    build_petal,
+    build_rectangle,
+    join_outlines,
+    parse_svg_path,
+    repeat_around_origin,
+)
 
 
-def ginkgo() -> tuple[Shape, ...]:
+def draw_ginkgo_leaf() -> tuple[Shape, ...]:
     """Draw the ginkgo motif: a single fan-shaped leaf."""
-    veins = joined(path("M0 0L0 -26").turned(turn) for turn in (-62, -42, -22, 22, 42, 62)).moved(0, 12)
+    veins = join_outlines(parse_svg_path("M0 0L0 -26").turned(turn) for turn in (-62, -42, -22, 22, 42, 62)).moved(
+        0, 12
+    )
     return (
-        Shape(path("M0 13C0 22 2 30 9 36"), "light", 4),
+        Shape(parse_svg_path("M0 13C0 22 2 30 9 36"), "light", 4),
         Shape(
-            path("M0 17C-8 8 -24 6 -38 -3C-38 -19 -22 -33 -4 -33L0 -13L4 -33C22 -33 38 -19 38 -3C24 6 8 8 0 17Z"),
+            parse_svg_path(
+                "M0 17C-8 8 -24 6 -38 -3C-38 -19 -22 -33 -4 -33L0 -13L4 -33C22 -33 38 -19 38 -3C24 6 8 8 0 17Z"
+            ),
             "gold",
         ),
         Shape(veins, "ground", 1.5),
     )
 
 
-def plane() -> tuple[Shape, ...]:
+def draw_plane_tree_leaf() -> tuple[Shape, ...]:
     """Draw the plane tree motif: a broad leaf with five points."""
     right = ((6, 14), (19, 19), (18, 11), (36, 9), (27, -2), (35, -14), (21, -12), (20, -25), (9, -18))
     left = tuple((-x, y) for x, y in reversed(right))
     edge = "".join(f"L{x} {y}" for x, y in (*right, (0, -37), *left))
-    veins = joined(
-        path(f"M0 0L0 {-long}").turned(turn) for turn, long in ((0, 34), (44, 27), (-44, 27), (80, 22), (-80, 22))
+    veins = join_outlines(
+        parse_svg_path(f"M0 0L0 {-long}").turned(turn)
+        for turn, long in ((0, 34), (44, 27), (-44, 27), (80, 22), (-80, 22))
     )
     return (
-        Shape(path("M0 10L0 37"), "gold", 4),
-        Shape(path(f"M0 16{edge}Z")),
-        Shape(path(f"M0 16{edge}Z"), "light", 3),
+        Shape(parse_svg_path("M0 10L0 37"), "gold", 4),
+        Shape(parse_svg_path(f"M0 16{edge}Z")),
+        Shape(parse_svg_path(f"M0 16{edge}Z"), "light", 3),
         Shape(veins.moved(0, 11), "ground", 1.8),
     )
 
 
-def camphor() -> tuple[Shape, ...]:
+def draw_camphor_tree() -> tuple[Shape, ...]:
     """Draw the camphor motif: a tree with a wide crown."""
-    crown = joined(disc(r, x, y) for r, x, y in ((15, 0, -21), (14, -18, -10), (14, 18, -10), (13, -9, 0), (13, 9, 0)))
+    crown = join_outlines(
+        build_circle(r, x, y) for r, x, y in ((15, 0, -21), (14, -18, -10), (14, 18, -10), (13, -9, 0), (13, 9, 0))
+    )
     berries = [(0, -25), (-17, -13), (17, -13), (-6, -9), (8, -13), (-11, 2), (12, 2)]
     return (
         Shape(crown),
-        Shape(path("M-4 34L-3 14L-12 3L-9 0L0 9L9 0L12 3L3 14L4 34Z"), "gold"),
-        Shape(joined(disc(2.5, *spot) for spot in berries[:5]), "gold"),
-        Shape(path("M-21 34L21 34"), "light", 3.4),
+        Shape(parse_svg_path("M-4 34L-3 14L-12 3L-9 0L0 9L9 0L12 3L3 14L4 34Z"), "gold"),
+        Shape(join_outlines(build_circle(2.5, *spot) for spot in berries[:5]), "gold"),
+        Shape(parse_svg_path("M-21 34L21 34"), "light", 3.4),
     )
 
 
-def mulberry() -> tuple[Shape, ...]:
+def draw_mulberry() -> tuple[Shape, ...]:
     """Draw the mulberry motif: a leaf and a berry."""
     rows = [(0, 2), (6.6, 3), (13.2, 2), (19.8, 3), (26.4, 2), (32.4, 1)]
-    berry = joined(disc(4, (n - (many - 1) / 2) * 7.6, y) for y, many in rows for n in range(many))
-    leaf = path("M0 0C-16 10 -31 -3 -26 -19C-23 -30 -10 -36 0 -46C10 -36 23 -30 26 -19C31 -3 16 10 0 0Z")
-    veins = path("M0 0L0 -35M0 -7L14 -18M0 -7L-14 -18M0 -19L9 -27M0 -19L-9 -27")
+    berry = join_outlines(build_circle(4, (n - (many - 1) / 2) * 7.6, y) for y, many in rows for n in range(many))
+    leaf = parse_svg_path("M0 0C-16 10 -31 -3 -26 -19C-23 -30 -10 -36 0 -46C10 -36 23 -30 26 -19C31 -3 16 10 0 0Z")
+    veins = parse_svg_path("M0 0L0 -35M0 -7L14 -18M0 -7L-14 -18M0 -19L9 -27M0 -19L-9 -27")
     return (
-        Shape(path("M5 -1C8 -12 12 -20 16 -27"), "light", 3),
+        Shape(parse_svg_path("M5 -1C8 -12 12 -20 16 -27"), "light", 3),
         Shape(leaf.scaled(0.92).turned(-64).moved(10, 12)),
         Shape(veins.scaled(0.92).turned(-64).moved(10, 12), "ground", 1.7),
         Shape(berry.turned(-8).moved(20, -13), "ground", 5),
@@ -62,86 +76,94 @@ def mulberry() -> tuple[Shape, ...]:
     )
 
 
-def willow() -> tuple[Shape, ...]:
+def draw_willow() -> tuple[Shape, ...]:
     """Draw the willow motif: branches hanging in front of the moon."""
-    leaf = petal(15, 6.2, 0.5)
+    leaf = build_petal(15, 6.2, 0.5)
     hanging = ((-23, -20, 4), (-2, -30, 6), (19, -26, 3))
-    leaves = joined(
+    leaves = join_outlines(
         leaf.turned(180 + side * 36).moved(x, top + 3 + 10 * step)
         for x, top, count in hanging
         for step in range(count)
         for side in (1, -1)
     )
-    stems = joined(path(f"M{x} {top}L{x} {top + 10 * count + 6}") for x, top, count in hanging)
+    stems = join_outlines(parse_svg_path(f"M{x} {top}L{x} {top + 10 * count + 6}") for x, top, count in hanging)
     return (
-        Shape(disc(12, 19, 19), "gold"),
-        Shape(path("M-33 -10C-22 -35 14 -38 31 -18") + stems, "light", 2.2),
+        Shape(build_circle(12, 19, 19), "gold"),
+        Shape(parse_svg_path("M-33 -10C-22 -35 14 -38 31 -18") + stems, "light", 2.2),
         Shape(leaves),
     )
 
 
-def elm() -> tuple[Shape, ...]:
+def draw_elm_seeds() -> tuple[Shape, ...]:
     """Draw the elm motif: five seeds as round as coins."""
-    coin = disc(13.4, 0, -22.5)
+    coin = build_circle(13.4, 0, -22.5)
     return (
-        Shape(around(coin, 5)),
-        Shape(around(path("M0 -38L0 -30"), 5), "ground", 2.4),
-        Shape(around(petal(12, 8, 0.5).moved(0, -15.5), 5), "ground"),
-        Shape(around(petal(8.4, 5, 0.5).moved(0, -17.2), 5), "gold"),
-        Shape(disc(5.4), "gold"),
+        Shape(repeat_around_origin(coin, 5)),
+        Shape(repeat_around_origin(parse_svg_path("M0 -38L0 -30"), 5), "ground", 2.4),
+        Shape(repeat_around_origin(build_petal(12, 8, 0.5).moved(0, -15.5), 5), "ground"),
+        Shape(repeat_around_origin(build_petal(8.4, 5, 0.5).moved(0, -17.2), 5), "gold"),
+        Shape(build_circle(5.4), "gold"),
     )
 
 
-def bamboo() -> tuple[Shape, ...]:
+def draw_bamboo() -> tuple[Shape, ...]:
     """Draw the bamboo motif: two jointed stems with leaves."""
     stems = [(-9, (-37, -19, 1, 21), 36), (6, (-31, -9, 12), 35)]
-    tubes = joined(
-        box(x - 4, start + 0.9, 8, end - start - 1.8, 1.6)
+    tubes = join_outlines(
+        build_rectangle(x - 4, start + 0.9, 8, end - start - 1.8, 1.6)
         for x, joints, foot in stems
         for start, end in zip(joints, (*joints[1:], foot), strict=True)
     )
-    leaf = petal(22, 7.6, 0.42)
-    right = joined(leaf.turned(turn).moved(11, y) for turn, y in ((48, -9), (84, -8), (120, -7), (60, 9), (104, 10)))
-    left = joined(leaf.turned(turn).moved(-14, y) for turn, y in ((-66, -14), (-104, -13), (-80, 6)))
+    leaf = build_petal(22, 7.6, 0.42)
+    right = join_outlines(
+        leaf.turned(turn).moved(11, y) for turn, y in ((48, -9), (84, -8), (120, -7), (60, 9), (104, 10))
+    )
+    left = join_outlines(leaf.turned(turn).moved(-14, y) for turn, y in ((-66, -14), (-104, -13), (-80, 6)))
     return Shape(tubes), Shape(right.scaled(0.98) + left.scaled(0.98), "gold")
 
 
-def tea() -> tuple[Shape, ...]:
+def draw_tea_sprig() -> tuple[Shape, ...]:
     """Draw the tea motif: leaves and a bud."""
-    leaf, low = petal(40, 19, 0.55), petal(27, 13, 0.55)
+    leaf, low = build_petal(40, 19, 0.55), build_petal(27, 13, 0.55)
     return (
-        Shape(path("M0 36L0 4"), "light", 3.4),
+        Shape(parse_svg_path("M0 36L0 4"), "light", 3.4),
         Shape((low.turned(76) + low.turned(-76)).moved(0, 26), "soft"),
         Shape((leaf.turned(46) + leaf.turned(-46)).moved(0, 10)),
-        Shape(joined(path("M0 -8L0 -30").turned(turn) for turn in (46, -46)).moved(0, 10), "ground", 1.8),
-        Shape(petal(47, 15, 0.45).moved(0, 10), "ground"),
-        Shape(petal(44, 11, 0.45).moved(0, 8), "gold"),
+        Shape(
+            join_outlines(parse_svg_path("M0 -8L0 -30").turned(turn) for turn in (46, -46)).moved(0, 10), "ground", 1.8
+        ),
+        Shape(build_petal(47, 15, 0.45).moved(0, 10), "ground"),
+        Shape(build_petal(44, 11, 0.45).moved(0, 8), "gold"),
     )
 
 
-def caltrop() -> tuple[Shape, ...]:
+def draw_water_caltrop() -> tuple[Shape, ...]:
     """Draw the water caltrop motif: a rosette of diamond-shaped leaves."""
-    outer = path("M0 -37L8.4 -26.5L0 -14L-8.4 -26.5Z")
-    inner = path("M0 -20L5 -13L0 -6.4L-5 -13Z")
+    outer = parse_svg_path("M0 -37L8.4 -26.5L0 -14L-8.4 -26.5Z")
+    inner = parse_svg_path("M0 -20L5 -13L0 -6.4L-5 -13Z")
     return (
-        Shape(around(outer, 8)),
-        Shape(around(path("M0 -34L0 -17"), 8), "ground", 1.5),
-        Shape(around(inner, 8, 22.5), "gold"),
-        Shape(disc(3.4)),
+        Shape(repeat_around_origin(outer, 8)),
+        Shape(repeat_around_origin(parse_svg_path("M0 -34L0 -17"), 8), "ground", 1.5),
+        Shape(repeat_around_origin(inner, 8, 22.5), "gold"),
+        Shape(build_circle(3.4)),
     )
 
 
-def wheat() -> tuple[Shape, ...]:
+def draw_wheat_ear() -> tuple[Shape, ...]:
     """Draw the wheat motif: a full ear."""
-    corn = petal(16, 8.4, 0.5)
-    ears = joined(corn.turned(side * 32).moved(side * 2.4, 15 - 10.5 * step) for step in range(4) for side in (1, -1))
-    beard = joined(
-        path("M0 0L0 -9").turned(side * 24).moved(side * 12, -3 - 10.5 * step) for step in range(3) for side in (1, -1)
+    corn = build_petal(16, 8.4, 0.5)
+    ears = join_outlines(
+        corn.turned(side * 32).moved(side * 2.4, 15 - 10.5 * step) for step in range(4) for side in (1, -1)
     )
-    leaf = petal(27, 7, 0.45)
+    beard = join_outlines(
+        parse_svg_path("M0 0L0 -9").turned(side * 24).moved(side * 12, -3 - 10.5 * step)
+        for step in range(3)
+        for side in (1, -1)
+    )
+    leaf = build_petal(27, 7, 0.45)
     return (
-        Shape(path("M0 37L0 -20"), "light", 2.8),
+        Shape(parse_svg_path("M0 37L0 -20"), "light", 2.8),
         Shape(beard, "light", 1.3),
-        Shape(ears + petal(17, 8.4, 0.5).moved(0, -19), "gold"),
+        Shape(ears + build_petal(17, 8.4, 0.5).moved(0, -19), "gold"),
         Shape((leaf.turned(58) + leaf.turned(-58)).moved(0, 35)),
     )

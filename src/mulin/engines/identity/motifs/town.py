@@ -3,55 +3,61 @@
 from __future__ import annotations
 
 from mulin.engines.identity.motifs.shape import Shape
-from mulin.engines.identity.outline import around, box, disc, joined, path
+from mulin.engines.identity.outline import (
+    build_circle,
+    build_rectangle,
+    join_outlines,
+    parse_svg_path,
+    repeat_around_origin,
+)
 
 
-def bridge() -> tuple[Shape, ...]:
+def draw_arched_bridge() -> tuple[Shape, ...]:
     """Draw the bridge motif: an arch above rippling water."""
     return (
-        Shape(disc(6.5, 22, -24), "gold"),
-        Shape(path("M-38 8L-38 1C-24 -2 -16 -19 0 -19C16 -19 24 -2 38 1L38 8L17 8C17 -13 -17 -13 -17 8Z")),
-        Shape(path("M-34 16C-25 12 -17 20 -8.5 16C0 12 8.5 20 17 16C22 13.6 28 14 34 16"), "gold", 2.8),
-        Shape(path("M-25 24C-17 20 -8 28 0 24C8 20 17 28 25 24"), "gold", 2.8),
-        Shape(path("M-13 32C-8 29 -4 35 0 32C4 29 8 35 13 32"), "gold", 2.8),
+        Shape(build_circle(6.5, 22, -24), "gold"),
+        Shape(parse_svg_path("M-38 8L-38 1C-24 -2 -16 -19 0 -19C16 -19 24 -2 38 1L38 8L17 8C17 -13 -17 -13 -17 8Z")),
+        Shape(parse_svg_path("M-34 16C-25 12 -17 20 -8.5 16C0 12 8.5 20 17 16C22 13.6 28 14 34 16"), "gold", 2.8),
+        Shape(parse_svg_path("M-25 24C-17 20 -8 28 0 24C8 20 17 28 25 24"), "gold", 2.8),
+        Shape(parse_svg_path("M-13 32C-8 29 -4 35 0 32C4 29 8 35 13 32"), "gold", 2.8),
     )
 
 
-def roofs() -> tuple[Shape, ...]:
+def draw_roofs() -> tuple[Shape, ...]:
     """Draw the roofs motif: houses close together with lit windows."""
-    roof = path("M-20 0C-11 -4 -4 -10 0 -17C4 -10 11 -4 20 0L17 5C11 3 4 -1 0 -6C-4 -1 -11 3 -17 5Z")
+    roof = parse_svg_path("M-20 0C-11 -4 -4 -10 0 -17C4 -10 11 -4 20 0L17 5C11 3 4 -1 0 -6C-4 -1 -11 3 -17 5Z")
     houses = [(-15, 5), (15, 5)]
-    walls = joined(box(x - 11, y + 5, 22, 20) for x, y in houses)
+    walls = join_outlines(build_rectangle(x - 11, y + 5, 22, 20) for x, y in houses)
     return (
         Shape(roof.moved(0, -19)),
-        Shape(box(-11, -13, 22, 18)),
-        Shape(joined(roof.moved(x, y) for x, y in houses), "ground", 4),
+        Shape(build_rectangle(-11, -13, 22, 18)),
+        Shape(join_outlines(roof.moved(x, y) for x, y in houses), "ground", 4),
         Shape(walls),
-        Shape(joined(roof.moved(x, y) for x, y in houses)),
-        Shape(joined(box(x - 4, 15, 8, 9, 1) for x in (-15, 15)), "gold"),
-        Shape(path("M-28 30L28 30"), "light", 3),
+        Shape(join_outlines(roof.moved(x, y) for x, y in houses)),
+        Shape(join_outlines(build_rectangle(x - 4, 15, 8, 9, 1) for x in (-15, 15)), "gold"),
+        Shape(parse_svg_path("M-28 30L28 30"), "light", 3),
     )
 
 
-def lattice() -> tuple[Shape, ...]:
+def draw_garden_window() -> tuple[Shape, ...]:
     """Draw the garden window motif: four round sides, bars, and a flower in the middle."""
-    frame = joined(disc(19, x, y) for x, y in ((0, -17), (17, 0), (0, 17), (-17, 0)))
-    inner = joined(disc(14.6, x, y) for x, y in ((0, -17), (17, 0), (0, 17), (-17, 0)))
+    frame = join_outlines(build_circle(19, x, y) for x, y in ((0, -17), (17, 0), (0, 17), (-17, 0)))
+    inner = join_outlines(build_circle(14.6, x, y) for x, y in ((0, -17), (17, 0), (0, 17), (-17, 0)))
     return (
         Shape(frame),
-        Shape(inner + box(-14, -14, 28, 28), "ground"),
-        Shape(around(path("M0 -15L0 -33M-8 -22L8 -22"), 4), "light", 2.4),
-        Shape(path("M0 -15L15 0L0 15L-15 0Z"), "light", 2.4),
-        Shape(around(disc(4.6, 0, -5), 4), "gold"),
+        Shape(inner + build_rectangle(-14, -14, 28, 28), "ground"),
+        Shape(repeat_around_origin(parse_svg_path("M0 -15L0 -33M-8 -22L8 -22"), 4), "light", 2.4),
+        Shape(parse_svg_path("M0 -15L15 0L0 15L-15 0Z"), "light", 2.4),
+        Shape(repeat_around_origin(build_circle(4.6, 0, -5), 4), "gold"),
     )
 
 
-def lantern() -> tuple[Shape, ...]:
+def draw_lantern() -> tuple[Shape, ...]:
     """Draw the lantern motif."""
-    ribs = path("M0 -20C-9 -12 -9 10 0 18M0 -20C9 -12 9 10 0 18M0 -20L0 18")
+    ribs = parse_svg_path("M0 -20C-9 -12 -9 10 0 18M0 -20C9 -12 9 10 0 18M0 -20L0 18")
     return (
-        Shape(path("M0 -38L0 -28M-6 24L-6 36M0 24L0 38M6 24L6 36"), "gold", 2.6),
-        Shape(path("M-12 -22C-36 -18 -36 16 -12 20L12 20C36 16 36 -18 12 -22Z")),
+        Shape(parse_svg_path("M0 -38L0 -28M-6 24L-6 36M0 24L0 38M6 24L6 36"), "gold", 2.6),
+        Shape(parse_svg_path("M-12 -22C-36 -18 -36 16 -12 20L12 20C36 16 36 -18 12 -22Z")),
         Shape(ribs.scaled(1.5, 1.06), "ground", 2),
-        Shape(box(-13, -28, 26, 6, 1.5) + box(-13, 19, 26, 6, 1.5), "gold"),
+        Shape(build_rectangle(-13, -28, 26, 6, 1.5) + build_rectangle(-13, 19, 26, 6, 1.5), "gold"),
     )

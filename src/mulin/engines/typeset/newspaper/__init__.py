@@ -1,38 +1,38 @@
 """Newspaper layout: stories are measured, fitted to pages and typeset, all from data.
 
-`fit` decides which piece stands where, `spread` on how many pages and in what print; `printed` sets what was decided.
+`fit_stories_to_pages` decides which piece stands where, `fit_to_fewest_pages` on how many pages and in what print; `render_issue_pdf` sets what was decided.
 Lines are broken here and not by the typesetter, so the height of every piece at every width is known exactly before
 anything is compiled.
 """
 
-from mulin.engines.typeset.newspaper.copyfit import Run, lines, split
-from mulin.engines.typeset.newspaper.fit import fit
+from mulin.engines.typeset.newspaper.copyfit import LineBlock, break_into_lines, split_after_lines
+from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
 from mulin.engines.typeset.newspaper.grid import A3, Grid
-from mulin.engines.typeset.newspaper.layout import Dropped, Frame, Layout
-from mulin.engines.typeset.newspaper.setting import page_pictures, printed
-from mulin.engines.typeset.newspaper.spread import spread
-from mulin.engines.typeset.newspaper.story import Filler, Paper, Photo, Story
+from mulin.engines.typeset.newspaper.layout import DroppedStory, Frame, Layout
+from mulin.engines.typeset.newspaper.setting import render_issue_pdf, render_issue_pngs
+from mulin.engines.typeset.newspaper.spread import fit_to_fewest_pages
+from mulin.engines.typeset.newspaper.story import Filler, Newspaper, Photo, Story
 from mulin.engines.typeset.newspaper.table import Table
-from mulin.engines.typeset.newspaper.without import page_picture, without
+from mulin.engines.typeset.newspaper.without import remove_photo_from_pdf, render_pdf_page_png
 
 __all__ = [
     "A3",
-    "Dropped",
+    "DroppedStory",
     "Filler",
     "Frame",
     "Grid",
     "Layout",
-    "Paper",
+    "LineBlock",
+    "Newspaper",
     "Photo",
-    "Run",
     "Story",
     "Table",
-    "fit",
-    "lines",
-    "page_picture",
-    "page_pictures",
-    "printed",
-    "split",
-    "spread",
-    "without",
+    "break_into_lines",
+    "fit_stories_to_pages",
+    "fit_to_fewest_pages",
+    "remove_photo_from_pdf",
+    "render_issue_pdf",
+    "render_issue_pngs",
+    "render_pdf_page_png",
+    "split_after_lines",
 ]

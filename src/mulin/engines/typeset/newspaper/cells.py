@@ -10,37 +10,43 @@ from typing import Final, NamedTuple
 import numpy as np
 import numpy.typing as npt
 
-from mulin.engines.typeset.newspaper.copyfit import Placed, Run, Widths, lines, pour
+from mulin.engines.typeset.newspaper.copyfit import (
+    CharWidths,
+    LineBlock,
+    PlacedBlock,
+    break_into_lines,
+    flow_into_columns,
+)
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
-from mulin.engines.typeset.newspaper.heads import SMALL, Head, Seams, headline
+from mulin.engines.typeset.newspaper.heads import SMALL, Headline, HeadlineBreakCosts, lay_out_headline
 from mulin.engines.typeset.newspaper.story import Story
-from mulin.engines.typeset.newspaper.table import Broken, Table, broken
+from mulin.engines.typeset.newspaper.table import Table, WrappedTable, wrap_table
 
-Costs = npt.NDArray[np.int64]
+CostsByHeight = npt.NDArray[np.int64]
 """By height in rows; `NEVER` where it cannot be."""
 
-NEVER: Final = 10**9
+IMPOSSIBLE_COST: Final = 10**9
 GAP: Final = 1  # the row between two pieces
 LEAST_TEXT: Final = 3  # rows of text below a photo
-FILLER: Final = (5, 9)  # rows, its gap included
+FILLER_ROW_RANGE: Final = (5, 9)  # rows, its gap included
 CROP: Final = (0.78, 1.28)  # of a photo's own height
 CAPTION: Final = 12  # points a line of a caption takes
-WHITE: Final = 20  # costs of one line
-PANEL: Final = 60
-FILLED: Final = 4
-LOOK: Final = 6
-TIGHT: Final = 15  # a heading without air above it
-LEAD: Final = 10
-HIGH: Final = 16  # rows of a photo that does not lead the paper
+EMPTY_LINE_COST: Final = 20  # costs of one line
+FILLER_BOX_COST: Final = 60
+FILLER_LINE_COST: Final = 4
+APPEARANCE_COST: Final = 6
+TIGHT_HEADING_COST: Final = 15  # a heading without air above it
+LEAD_PRIORITY: Final = 10
+MAX_PHOTO_ROWS: Final = 16  # rows of a photo that does not lead the paper
 
 
 @dataclass(frozen=True, eq=False)
-class Item:
+class StoryPart:
     """A story, or one part of a long story, with its text broken into lines."""
 
     story: Story
     part: int
-    runs: tuple[Run, ...]
+    runs: tuple[LineBlock, ...]
     photo: tuple[int, int] | None  # pixels
     follows: str = ""  # where the part before it stands
     table: Table | None = None
@@ -56,7 +62,7 @@ class Item:
         return sum(run.kind == "head" for run in self.runs)
 
 
-class Sketch(NamedTuple):
+class CellSketch(NamedTuple):
     """A cell's layout before the text is flowed in; `spare` lines go above headings or stay empty."""
 
     cost: int
@@ -67,7 +73,7 @@ class Sketch(NamedTuple):
     spare: int
 
 
-class Plan(NamedTuple):
+class CellPlan(NamedTuple):
     """The layout of one story in one cell: photo size, filler rows and placed text."""
 
     cost: int
@@ -76,43 +82,50 @@ class Plan(NamedTuple):
     photo_rows: int
     filler: int
     white: int
-    text: tuple[Placed, ...]
+    text: tuple[PlacedBlock, ...]
 
 
-def wanted_columns(priority: int) -> int:
+def get_preferred_columns(priority: int) -> int:
     """Return the preferred width in columns for a story of the given priority.
 
     Examples
     --------
-    >>> [wanted_columns(priority) for priority in (10, 8, 5, 2)]
+    >>> [get_preferred_columns(priority) for priority in (10, 8, 5, 2)]
     [4, 3, 2, 1]
 
     """
     return 4 if priority == 10 else 3 if priority >= 7 else 2 if priority >= 4 else 1
 
 
-class Cells:
+class CellLayouts:
     """The cached layouts of every story of an issue at every width."""
 
     def __init__(
-        self, grid: Grid, items: Sequence[Item], seams: Seams, widths: Widths, *, fillers: bool, rows: int
+        self,
+        grid: Grid,
+        items: Sequence[StoryPart],
+        seams: HeadlineBreakCosts,
+        widths: CharWidths,
+        *,
+        fillers: bool,
+        rows: int,
     ) -> None:
         self.grid, self.items, self.rows = grid, items, rows
         self._seams, self._widths, self._fillers = seams, widths, fillers
-        self._heads: dict[tuple[int, int], Head] = {}
-        self._plans: dict[tuple[int, int], dict[int, Plan]] = {}
-        self._costs: dict[tuple[int, int], Costs] = {}
+        self._heads: dict[tuple[int, int], Headline] = {}
+        self._plans: dict[tuple[int, int], dict[int, CellPlan]] = {}
+        self._costs: dict[tuple[int, int], CostsByHeight] = {}
 
-    def get_headline(self, index: int, columns: int) -> Head:
+    def get_headline(self, index: int, columns: int) -> Headline:
         """Return a story's headline laid out over the given number of columns."""
         if (index, columns) not in self._heads:
             item = self.items[index]
             weight = item.story.priority
             modest = 0 if weight >= 8 else 1 if weight >= 5 else 2
-            if weight < LEAD:  # standing wide for want of others makes nothing more important
-                modest += max(0, columns - wanted_columns(weight))
+            if weight < LEAD_PRIORITY:  # standing wide for want of others makes nothing more important
+                modest += max(0, columns - get_preferred_columns(weight))
             story = replace(item.story, byline="") if item.part else item.story
-            self._heads[index, columns] = headline(
+            self._heads[index, columns] = lay_out_headline(
                 story,
                 item.follows or story.deck,
                 columns,
@@ -129,27 +142,27 @@ class Cells:
         if photo is None:
             return ()
         words = f"{photo.caption}　{photo.credit} 摄" if photo.credit else photo.caption
-        return lines(words, int(self.grid.span(columns) / SMALL), 0, self._widths)
+        return break_into_lines(words, int(self.grid.span(columns) / SMALL), 0, self._widths)
 
-    def get_wrapped_table(self, index: int, columns: int) -> Broken | None:
+    def get_wrapped_table(self, index: int, columns: int) -> WrappedTable | None:
         """Return a story's table laid out over the given columns; None if it has none or the width is too small."""
         table = self.items[index].table
-        return broken(table, self.grid.span(columns), self._widths) if table else None
+        return wrap_table(table, self.grid.span(columns), self._widths) if table else None
 
-    def get_costs_by_height(self, index: int, columns: int) -> Costs:
+    def get_costs_by_height(self, index: int, columns: int) -> CostsByHeight:
         """Return a story's layout penalty at every height, for the given width."""
         if (index, columns) not in self._costs:
-            costs = np.full(self.rows + GAP + 2, NEVER, dtype=np.int64)
+            costs = np.full(self.rows + GAP + 2, IMPOSSIBLE_COST, dtype=np.int64)
             for height, plan in self._get_plans_by_height(index, columns).items():
                 costs[height] = plan.cost
             self._costs[index, columns] = costs
         return self._costs[index, columns]
 
-    def get_cell_plan(self, index: int, columns: int, height: int) -> Plan:
+    def get_cell_plan(self, index: int, columns: int, height: int) -> CellPlan:
         """Return a story's layout in a cell of the given width and height, which the story must fit."""
         return self._get_plans_by_height(index, columns)[height]
 
-    def _get_plans_by_height(self, index: int, columns: int) -> dict[int, Plan]:
+    def _get_plans_by_height(self, index: int, columns: int) -> dict[int, CellPlan]:
         if (index, columns) not in self._plans:
             head = self.get_headline(index, columns).rows
             shapes = self._list_photo_sizes(index, columns)
@@ -180,7 +193,7 @@ class Cells:
             return [(0, 0, 0)]
         shapes = []
         weight = self.items[index].story.priority
-        least_across = 2 if weight == LEAD and columns > 2 else 1  # the lead is seen from across the street
+        least_across = 2 if weight == LEAD_PRIORITY and columns > 2 else 1  # the lead is seen from across the street
         for across in range(least_across, min(columns, 2 if weight < 8 else COLUMNS) + 1):
             high = self.grid.span(across) * photo[1] / photo[0]
             below = len(self.get_caption_lines(index, across)) * CAPTION + 9
@@ -190,8 +203,8 @@ class Cells:
         return shapes
 
     def _allocate_body_rows(
-        self, item: Item, columns: int, body: int, air: int, shape: tuple[int, int, int]
-    ) -> Sketch | None:
+        self, item: StoryPart, columns: int, body: int, air: int, shape: tuple[int, int, int]
+    ) -> CellSketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
         across, least, most = shape
         spare = columns * body - item.lines
@@ -201,22 +214,25 @@ class Cells:
         if spare < 0 or rows < least:
             return None
         filler = 0
-        if self._fillers and (spare - item.headings) // columns >= FILLER[0]:
+        if self._fillers and (spare - item.headings) // columns >= FILLER_ROW_RANGE[0]:
             filler = (spare - item.headings) // columns
             spare -= filler * columns
-        if filler > FILLER[1] or spare > 3 * columns + item.headings or body - filler - rows < under:
+        if filler > FILLER_ROW_RANGE[1] or spare > 3 * columns + item.headings or body - filler - rows < under:
             return None
         cost = (
-            WHITE * max(0, spare - item.headings)
-            + TIGHT * max(0, item.headings - spare)
-            + LOOK * air
+            EMPTY_LINE_COST * max(0, spare - item.headings)
+            + TIGHT_HEADING_COST * max(0, item.headings - spare)
+            + APPEARANCE_COST * air
             + self._compute_appearance_penalty(item, columns, body - filler, across)
-            + 3 * LOOK * max(0, rows - HIGH) * (across > 1 and item.story.priority < 9 and not item.table)
+            + 3
+            * APPEARANCE_COST
+            * max(0, rows - MAX_PHOTO_ROWS)
+            * (across > 1 and item.story.priority < 9 and not item.table)
         )
-        cost += PANEL + FILLED * filler * columns if filler else 0
-        return Sketch(cost, air, across, rows, filler, spare)
+        cost += FILLER_BOX_COST + FILLER_LINE_COST * filler * columns if filler else 0
+        return CellSketch(cost, air, across, rows, filler, spare)
 
-    def _flow_text_into_sketch(self, item: Item, columns: int, body: int, sketch: Sketch) -> Plan | None:
+    def _flow_text_into_sketch(self, item: StoryPart, columns: int, body: int, sketch: CellSketch) -> CellPlan | None:
         """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
         cost, air, across, rows, filler, spare = sketch
         rooms = [body - air - filler - (rows if column >= columns - across else 0) for column in range(columns)]
@@ -225,29 +241,29 @@ class Cells:
             for gone in range(spare - loose):
                 level[-1 - gone % columns] -= 1
             for tried in (level, rooms):
-                placed = pour(item.runs, tried, loose)
+                placed = flow_into_columns(item.runs, tried, loose)
                 if placed is not None:
                     white = self._count_empty_lines(placed, rooms)
-                    cost += WHITE * (white - max(0, spare - item.headings))
-                    return Plan(cost, air, across, rows, filler, white, tuple(placed))
+                    cost += EMPTY_LINE_COST * (white - max(0, spare - item.headings))
+                    return CellPlan(cost, air, across, rows, filler, white, tuple(placed))
         return None
 
-    def _count_empty_lines(self, placed: Sequence[Placed], rooms: Sequence[int]) -> int:
+    def _count_empty_lines(self, placed: Sequence[PlacedBlock], rooms: Sequence[int]) -> int:
         """Return the number of lines left empty at the bottom of the columns."""
         feet = [0] * len(rooms)
         for column, row, run in placed:
             feet[column] = row + len(run.lines)
         return sum(rooms) - sum(feet)
 
-    def _compute_appearance_penalty(self, item: Item, columns: int, body: int, across: int) -> int:
+    def _compute_appearance_penalty(self, item: StoryPart, columns: int, body: int, across: int) -> int:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
         weight = item.story.priority
-        wider = columns - wanted_columns(weight)
-        cost = wider * 2 * LOOK if wider > 0 else -wider * (30 if weight >= 8 else 5) * LOOK
-        cost += LOOK * max(0, body - 34) + LOOK * max(0, 2 + 2 * columns - body)
+        wider = columns - get_preferred_columns(weight)
+        cost = wider * 2 * APPEARANCE_COST if wider > 0 else -wider * (30 if weight >= 8 else 5) * APPEARANCE_COST
+        cost += APPEARANCE_COST * max(0, body - 34) + APPEARANCE_COST * max(0, 2 + 2 * columns - body)
         if across and not item.table:
-            cost += 8 * LOOK * (across > 2 and weight < 9)  # the lead has the largest photo
-            cost += (60 if weight >= 9 else 20 if weight == 8 else 2) * LOOK * (across == 1 < columns) + 2 * LOOK * (
-                across == columns == COLUMNS
-            )
+            cost += 8 * APPEARANCE_COST * (across > 2 and weight < 9)  # the lead has the largest photo
+            cost += (60 if weight >= 9 else 20 if weight == 8 else 2) * APPEARANCE_COST * (
+                across == 1 < columns
+            ) + 2 * APPEARANCE_COST * (across == columns == COLUMNS)
         return cost

@@ -25,7 +25,7 @@ HAN: Final = re.compile(r"[\u3005\u3007\u3040-\u30ff\u3400-\u9fff\uf900-\ufaff\U
 LETTER: Final = re.compile(r"[0-9A-Za-z#$%&\u00c0-\u024f\u0370-\u04ff]")
 
 
-class Widths(dict[str, int]):
+class CharWidths(dict[str, int]):
     """Advance widths of characters in thousandths of an em; unmeasured Latin characters count half an em."""
 
     def __missing__(self, char: str) -> int:
@@ -37,11 +37,11 @@ class Widths(dict[str, int]):
         return width
 
 
-PLAIN: Final = Widths()
+DEFAULT_WIDTHS: Final = CharWidths()
 
 
 @dataclass(frozen=True)
-class Run:
+class LineBlock:
     """Lines that belong together: a paragraph or part of one, a subheading, a jump line or a QR code.
 
     `opens` and `closes` say whether the paragraph begins and ends here; a part that goes on elsewhere does not.
@@ -53,7 +53,7 @@ class Run:
     closes: bool = True
 
 
-def lines(text: str, measure: int, indent: int = 2, widths: Widths = PLAIN) -> tuple[str, ...]:
+def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidths = DEFAULT_WIDTHS) -> tuple[str, ...]:
     """Break a paragraph into lines by the rules of Chinese typography.
 
     No line begins with a closing mark or ends with an opening one; words, numbers and addresses stay whole while they
@@ -77,50 +77,54 @@ def lines(text: str, measure: int, indent: int = 2, widths: Widths = PLAIN) -> t
 
     Examples
     --------
-    >>> lines("路灯修好了，王阿姨说：“亮！”", 8)
+    >>> break_into_lines("路灯修好了，王阿姨说：“亮！”", 8)
     ('路灯修好了，', '王阿姨说：“亮！”')
-    >>> lines("请打0571-88001234找小张", 8, indent=0)
+    >>> break_into_lines("请打0571-88001234找小张", 8, indent=0)
     ('请打 ', '0571-88001234找', '小张')
 
     """
     limit = measure * EM
     made: list[list[str]] = [[]]
-    width, before = _indent(text, indent), ""
-    for group in _groups(text, limit, widths):
-        grown = width + _width(group, before, widths)
+    width, before = _compute_first_line_indent(text, indent), ""
+    for group in _split_unbreakable_groups(text, limit, widths):
+        grown = width + _measure_advance(group, before, widths)
         if made[-1] and grown - (HALF if group[-1] in CLOSING else 0) > limit and not group.isspace():
             made.append([])
-            grown = _width(group, "", widths) - (HALF if group[0] in OPENING else 0)
+            grown = _measure_advance(group, "", widths) - (HALF if group[0] in OPENING else 0)
         if made[-1] or not group.isspace():
             made[-1].append(group)
             width, before = grown, group[-1]
     if len(made) > 1 and len(made[-1]) == 1 and HAN.match(made[-1][0]):
-        _accompany(made, limit, _indent(text, indent), widths)
+        _fix_orphan_character(made, limit, _compute_first_line_indent(text, indent), widths)
     found = ["".join(groups).strip() for groups in made]
     for order, line in enumerate(found[:-1]):
-        if line and limit - _width(line, "", widths) - (0 if order else _indent(text, indent)) >= RAGGED:
+        if (
+            line
+            and limit - _measure_advance(line, "", widths) - (0 if order else _compute_first_line_indent(text, indent))
+            >= RAGGED
+        ):
             found[order] = line + " "
     return tuple(found)
 
 
-def _accompany(made: list[list[str]], limit: int, indent: int, widths: Widths) -> None:
+def _fix_orphan_character(made: list[list[str]], limit: int, indent: int, widths: CharWidths) -> None:
     """Avoid a single character on the last line by moving line ends down until a line can spare one."""
     moved = [list(groups) for groups in made]
     for at in range(len(made) - 2, -1, -1):
         moved[at + 1].insert(0, moved[at].pop())
         below, line = "".join(moved[at + 1]), "".join(moved[at])
-        if _width(below, "", widths) - (HALF if below[-1] in CLOSING else 0) > limit or not line:
+        if _measure_advance(below, "", widths) - (HALF if below[-1] in CLOSING else 0) > limit or not line:
             return
-        if limit - _width(line, "", widths) - (0 if at else indent) <= LOOSEST:
+        if limit - _measure_advance(line, "", widths) - (0 if at else indent) <= LOOSEST:
             made[:] = moved
             return
 
 
-def _indent(text: str, indent: int) -> int:
+def _compute_first_line_indent(text: str, indent: int) -> int:
     return indent * EM - (HALF if indent and text[:1] in OPENING and text else 0)
 
 
-def _width(group: str, before: str, widths: Widths) -> int:
+def _measure_advance(group: str, before: str, widths: CharWidths) -> int:
     """Return the advance width of a group of characters after the character `before`, as typst sets it."""
     total = 0
     for char in group:
@@ -133,7 +137,7 @@ def _width(group: str, before: str, widths: Widths) -> int:
     return total
 
 
-def _groups(text: str, limit: int, widths: Widths) -> list[str]:
+def _split_unbreakable_groups(text: str, limit: int, widths: CharWidths) -> list[str]:
     """Split text into groups that must stay on one line; a group wider than a line may break anywhere."""
     groups: list[str] = []
     for unit in UNIT.findall(text):
@@ -147,24 +151,24 @@ def _groups(text: str, limit: int, widths: Widths) -> list[str]:
     return [
         part
         for group in groups
-        for part in (group if len(group) > 1 and _width(group, "", widths) > limit else [group])
+        for part in (group if len(group) > 1 and _measure_advance(group, "", widths) > limit else [group])
     ]
 
 
-def split(runs: Sequence[Run], most: int) -> tuple[tuple[Run, ...], tuple[Run, ...]]:
+def split_after_lines(runs: Sequence[LineBlock], most: int) -> tuple[tuple[LineBlock, ...], tuple[LineBlock, ...]]:
     """Split a text after at most `most` lines, leaving no heading at the end of the first part.
 
     Examples
     --------
-    >>> text = [Run("text", ("一", "二", "三")), Run("head", ("题",)), Run("text", ("四",))]
-    >>> first, rest = split(text, 2)
+    >>> text = [LineBlock("text", ("一", "二", "三")), LineBlock("head", ("题",)), LineBlock("text", ("四",))]
+    >>> first, rest = split_after_lines(text, 2)
     >>> first, rest[0].lines
     ((Run(kind='text', lines=('一', '二'), opens=True, closes=False),), ('三',))
-    >>> [run.kind for run in split(text, 4)[1]]
+    >>> [run.kind for run in split_after_lines(text, 4)[1]]
     ['head', 'text']
 
     """
-    first: list[Run] = []
+    first: list[LineBlock] = []
     rest = list(runs)
     while rest and len(rest[0].lines) <= most:
         most -= len(rest[0].lines)
@@ -178,11 +182,11 @@ def split(runs: Sequence[Run], most: int) -> tuple[tuple[Run, ...], tuple[Run, .
     return tuple(first), tuple(rest)
 
 
-Placed = tuple[int, int, Run]
+PlacedBlock = tuple[int, int, LineBlock]
 """Column, row, and what stands there."""
 
 
-def pour(runs: Sequence[Run], rooms: Sequence[int], loose: int = 0) -> list[Placed] | None:
+def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: int = 0) -> list[PlacedBlock] | None:
     """Flow text into columns of the given heights, one after another; return None if it does not fit.
 
     Parameters
@@ -200,14 +204,14 @@ def pour(runs: Sequence[Run], rooms: Sequence[int], loose: int = 0) -> list[Plac
 
     Examples
     --------
-    >>> text = [Run("text", ("一", "二", "三")), Run("head", ("题",)), Run("text", ("四", "五"))]
-    >>> [(column, row, run.lines[0]) for column, row, run in pour(text, [4, 4])]
+    >>> text = [LineBlock("text", ("一", "二", "三")), LineBlock("head", ("题",)), LineBlock("text", ("四", "五"))]
+    >>> [(column, row, run.lines[0]) for column, row, run in flow_into_columns(text, [4, 4])]
     [(0, 0, '一'), (1, 0, '题'), (1, 1, '四')]
-    >>> pour(text, [3, 2]) is None
+    >>> flow_into_columns(text, [3, 2]) is None
     True
 
     """
-    placed: list[Placed] = []
+    placed: list[PlacedBlock] = []
     at, done = 0, 0  # the run that stands next, and how many of its lines stand already
     for column, room in enumerate(rooms):
         row = 0

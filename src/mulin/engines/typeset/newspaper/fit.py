@@ -7,16 +7,16 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from mulin.engines.typeset.fonts import FontBook
-from mulin.engines.typeset.glyphs import Ink
+from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.newspaper import measured
-from mulin.engines.typeset.newspaper.cells import FILLER, GAP, Cells, Item
-from mulin.engines.typeset.newspaper.copyfit import Run
-from mulin.engines.typeset.newspaper.frames import FOLIO, MASTHEAD, frames_of, strip_of
+from mulin.engines.typeset.newspaper.cells import FILLER_ROW_RANGE, GAP, CellLayouts, StoryPart
+from mulin.engines.typeset.newspaper.copyfit import LineBlock
+from mulin.engines.typeset.newspaper.frames import FOLIO_ROWS, MASTHEAD_ROWS, build_page_frames, find_empty_strip
 from mulin.engines.typeset.newspaper.grid import A3, COLUMNS, Grid
-from mulin.engines.typeset.newspaper.heads import Seams
-from mulin.engines.typeset.newspaper.layout import Box, Dropped, Frame, Layout
-from mulin.engines.typeset.newspaper.pages import Pages
-from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE, Search
+from mulin.engines.typeset.newspaper.heads import HeadlineBreakCosts
+from mulin.engines.typeset.newspaper.layout import Box, DroppedStory, Frame, Layout
+from mulin.engines.typeset.newspaper.pages import PageSolver
+from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE, PageAssignmentSearch
 from mulin.engines.typeset.newspaper.story import Filler, Story
 from mulin.engines.typeset.piece import BadSheet
 
@@ -24,7 +24,7 @@ MOST_PAGES: Final = 16
 MOST_PIECES: Final = 200
 
 
-def fit(
+def fit_stories_to_pages(
     items: Sequence[Story],
     pages: int = 4,
     grid: Grid = A3,
@@ -67,47 +67,49 @@ def fit(
 
     """
     pins = pins or {}
-    _check(items, pages, pins)
+    _validate_issue_input(items, pages, pins)
     book = book or FontBook.of_machine()
-    ink = Ink(book, measured.ANY_LENGTH)
-    stories = [measured.inked(story, ink) for story in items]
-    small = tuple(measured.inked_filler(filler, ink) for filler in fillers)
-    plain, bold = measured.widths_of(book, [text for story in stories for text in measured.texts(story)])
-    seams = Seams([block.text for story in stories for block in story.text])
-    broken = [(story, measured.runs_of(story, grid.measure, plain, bold)) for story in stories]
-    rows = [grid.rows - (FOLIO if page else MASTHEAD) for page in range(pages)]
-    dropped: list[Dropped] = []
+    ink = TextSanitizer(book, measured.ANY_LENGTH)
+    stories = [measured.sanitize_story(story, ink) for story in items]
+    small = tuple(measured.sanitize_filler(filler, ink) for filler in fillers)
+    plain, bold = measured.measure_char_widths(
+        book, [text for story in stories for text in measured.list_story_texts(story)]
+    )
+    seams = HeadlineBreakCosts([block.text for story in stories for block in story.text])
+    broken = [(story, measured.break_story_into_lines(story, grid.measure, plain, bold)) for story in stories]
+    rows = [grid.rows - (FOLIO_ROWS if page else MASTHEAD_ROWS) for page in range(pages)]
+    dropped: list[DroppedStory] = []
     while True:
-        pieces, places, refused = _pieces(broken, grid, pins, pages)
-        cells = Cells(grid, pieces, seams, bold, fillers=bool(small), rows=max(rows))
-        search = Search(cells, Pages(cells, fillers=bool(small)), rows, places)
+        pieces, places, refused = _split_and_pin_stories(broken, grid, pins, pages)
+        cells = CellLayouts(grid, pieces, seams, bold, fillers=bool(small), rows=max(rows))
+        search = PageAssignmentSearch(cells, PageSolver(cells, fillers=bool(small)), rows, places)
         search.run(random.Random(seed), node_budget)  # noqa: S311 - a search, not a secret
         solved = [search.get_solved_page(page) for page in range(pages)]
-        frames = [frames_of(cells, search.pages, number, page) for number, page in enumerate(solved)]
+        frames = [build_page_frames(cells, search.pages, number, page) for number, page in enumerate(solved)]
         standing = {(frame.story.key, frame.part) for page in frames for frame in page}
         # A long story whose continuation found no place is dropped whole, and the issue is fitted again.
         torn = {item.story.key for item in pieces if item.part and (item.story.key, item.part) not in standing}
         if not torn:
             break
         dropped += [
-            Dropped(key, "它长到要接排几版，而后面的版放不下。请删短、加版，或分几期登。") for key in sorted(torn)
+            DroppedStory(key, "它长到要接排几版，而后面的版放不下。请删短、加版，或分几期登。") for key in sorted(torn)
         ]
         broken = [(story, runs) for story, runs in broken if story.key not in torn]
     dropped += refused
     dropped += [
-        Dropped(item.story.key, _why(item.story, search.estimate_story_area(index)))
+        DroppedStory(item.story.key, _describe_drop_reason(item.story, search.estimate_story_area(index)))
         for index, item in enumerate(pieces)
         if (item.story.key, item.part) not in standing
     ]
-    strips = [strip_of(page, grid) for page in solved]
-    bare = [strip.rows if strip and not _fills(strip, small) else 0 for strip in strips]
+    strips = [find_empty_strip(page, grid) for page in solved]
+    bare = [strip.rows if strip and not _can_fill_strip(strip, small) else 0 for strip in strips]
     return Layout(
         grid=grid,
         pages=tuple(map(tuple, frames)),
         strips=tuple(strips),
         fillers=small,
         dropped=tuple(dropped),
-        remarks=tuple(_remarks([frame for page in frames for frame in page], bare)),
+        remarks=tuple(_list_editor_warnings([frame for page in frames for frame in page], bare)),
         missing=ink.missing,
         white=sum(bare) * COLUMNS + sum(frame.white for page in frames for frame in page),
         room=sum(rows) * COLUMNS,
@@ -115,30 +117,32 @@ def fit(
     )
 
 
-def _pieces(
-    broken: Sequence[tuple[Story, tuple[Run, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
-) -> tuple[list[Item], dict[int, int], list[Dropped]]:
+def _split_and_pin_stories(
+    broken: Sequence[tuple[Story, tuple[LineBlock, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
+) -> tuple[list[StoryPart], dict[int, int], list[DroppedStory]]:
     """Return the story parts to fit, the pages of the pinned ones, and the stories that cannot be placed."""
-    pieces: list[Item] = []
+    pieces: list[StoryPart] = []
     places: dict[int, int] = {}
-    refused: list[Dropped] = []
+    refused: list[DroppedStory] = []
     for story, runs in broken:
         first = pins.get(story.key, 1) - 1
-        found = measured.parts(story, runs, grid, first, pages)
-        if isinstance(found, Dropped):
+        found = measured.split_long_story(story, runs, grid, first, pages)
+        if isinstance(found, DroppedStory):
             refused.append(found)
             continue
         if len(found) > 1 or story.key in pins:
             given = [first + item.part for item in found]
             if any(list(places.values()).count(page) >= MOST_ON_A_PAGE for page in given):
-                refused.append(Dropped(story.key, f"第 {first + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。"))
+                refused.append(
+                    DroppedStory(story.key, f"第 {first + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。")
+                )
                 continue
             places |= {len(pieces) + order: page for order, page in enumerate(given)}
         pieces += found
     return pieces, places, refused
 
 
-def _check(items: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
+def _validate_issue_input(items: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
     keys = {story.key for story in items}
     if not 1 <= len(items) <= MOST_PIECES:
         raise BadSheet("稿件", f"要有 1 到 {MOST_PIECES} 篇")
@@ -151,11 +155,11 @@ def _check(items: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
             raise BadSheet("指定的版", f"没有这篇稿件或这一版：{key}，第 {page} 版")
 
 
-def _fills(strip: Box, fillers: Sequence[Filler]) -> bool:
-    return bool(fillers) and FILLER[0] <= strip.rows + GAP <= FILLER[1]
+def _can_fill_strip(strip: Box, fillers: Sequence[Filler]) -> bool:
+    return bool(fillers) and FILLER_ROW_RANGE[0] <= strip.rows + GAP <= FILLER_ROW_RANGE[1]
 
 
-def _why(story: Story, area: int) -> str:
+def _describe_drop_reason(story: Story, area: int) -> str:
     if not area:
         return "它的标题、照片或表在哪种宽度里都排不下。请改短，或换一张照片。"
     if story.must:
@@ -163,7 +167,7 @@ def _why(story: Story, area: int) -> str:
     return f"版面已满：它约占 {area} 行，分量是 {story.priority}，让给了别的稿件。可以删短、指定版面或设为必登。"
 
 
-def _remarks(frames: Sequence[Frame], bare: Sequence[int]) -> list[str]:
+def _list_editor_warnings(frames: Sequence[Frame], bare: Sequence[int]) -> list[str]:
     """Return warnings for the editor about empty rows and about long or doubtfully broken headlines."""
     found = [f"第 {page + 1} 版下面空着 {rows} 行，可以再放稿件。" for page, rows in enumerate(bare) if rows]
     for frame in frames:

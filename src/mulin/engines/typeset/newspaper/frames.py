@@ -4,37 +4,37 @@ from __future__ import annotations
 
 from typing import Final
 
-from mulin.engines.typeset.newspaper.cells import GAP, Cells
+from mulin.engines.typeset.newspaper.cells import GAP, CellLayouts
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
 from mulin.engines.typeset.newspaper.layout import Box, Frame
-from mulin.engines.typeset.newspaper.pages import Page, Pages
+from mulin.engines.typeset.newspaper.pages import PageSolver, SolvedPage
 
-MASTHEAD: Final = 10  # rows of the first page
-FOLIO: Final = 2  # rows of the others
+MASTHEAD_ROWS: Final = 10  # rows of the first page
+FOLIO_ROWS: Final = 2  # rows of the others
 
 
-def strip_of(page: Page, grid: Grid) -> Box | None:
+def find_empty_strip(page: SolvedPage, grid: Grid) -> Box | None:
     """Return the box of rows at the foot of a page that no story fills, or None."""
     return Box(0, grid.rows + GAP - page.strip, COLUMNS, page.strip - GAP) if page.strip > GAP else None
 
 
-def frames_of(cells: Cells, pages: Pages, number: int, page: Page) -> list[Frame]:
+def build_page_frames(cells: CellLayouts, pages: PageSolver, number: int, page: SolvedPage) -> list[Frame]:
     """Build a page's story frames, mirroring every other band so that wide stories do not line up."""
     frames = []
-    row = FOLIO if number else MASTHEAD
+    row = FOLIO_ROWS if number else MASTHEAD_ROWS
     for order, band in enumerate(page.bands):
         column = 0
         for width, pieces in band.columns if (order + number) % 2 == 0 else band.columns[::-1]:
             top = row
             for piece, height in zip(pieces, pages.split_column_height(width, pieces, band.height), strict=True):
-                frames.append(_frame(cells, piece, Box(column, top, width, height)))
+                frames.append(_build_story_frame(cells, piece, Box(column, top, width, height)))
                 top += height
             column += width
         row += band.height
     return frames
 
 
-def _frame(cells: Cells, piece: int, box: Box) -> Frame:
+def _build_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
     plan, head = cells.get_cell_plan(piece, box.columns, box.rows), cells.get_headline(piece, box.columns)
     top = box.row + head.rows + plan.air
     beside = box.columns - plan.photo_columns

@@ -22,8 +22,8 @@ from mulin.engines.typeset.newspaper.copyfit import (
     LETTER,
     NEVER_FIRST,
     NEVER_LAST,
-    Widths,
-    lines,
+    CharWidths,
+    break_into_lines,
 )
 from mulin.engines.typeset.newspaper.grid import Grid
 from mulin.engines.typeset.newspaper.story import Story
@@ -38,30 +38,30 @@ SIZES: Final = {  # points by columns, and in how many lines at most before the 
 LINES: Final = {1: 3, 2: 2, 3: 2, 4: 2, 5: 2}
 MOST_LINES: Final = 8
 LEADING: Final = 1.2
-AIR: Final = 9  # points above and below
+HEADLINE_PADDING: Final = 9  # points above and below
 UNFIT: Final = 1_000
 DECK: Final = 12.5
 SMALL: Final = 8.5
-ENDS: Final = frozenset("的了着过吗呢吧")  # after these a line may well end
-BEGINS: Final = frozenset("把被给让和与在从为向对也都就不没有还又再请您我你他她这那")
+GOOD_LINE_ENDS: Final = frozenset("的了着过吗呢吧")  # after these a line may well end
+GOOD_LINE_STARTS: Final = frozenset("把被给让和与在从为向对也都就不没有还又再请您我你他她这那")
 WORDS: Final = (  # words that end in one of these
     "现在 正在 存在 所在 实在 好在 反对 针对 面对 绝对 因为 认为 成为 作为 行为 所有 还有 拥有 只有 没有 方向 申请 "
     "邀请 聘请 成就 首都 温和 其他 自从 服从 归还 偿还 不再 也没 都不 从不"
 )
-CLINGS: Final = frozenset("的了着过们子儿吗呢吧么")  # these never begin a line
-LEADS_ON: Final = frozenset("每周第各某本该全不没很最更太一二三四五六七八九十百千两几")  # these never end one
-COUNTED: Final = frozenset("年月日号户人元个位幢楼次场项条小分天岁张")
-NEVER: Final = 10_000
-INSIDE: Final = 400
-DOUBTFUL: Final = 60
+BAD_LINE_STARTS: Final = frozenset("的了着过们子儿吗呢吧么")  # these never begin a line
+BAD_LINE_ENDS: Final = frozenset("每周第各某本该全不没很最更太一二三四五六七八九十百千两几")  # these never end one
+MEASURE_WORDS: Final = frozenset("年月日号户人元个位幢楼次场项条小分天岁张")
+FORBIDDEN_BREAK_COST: Final = 10_000
+INSIDE_WORD_COST: Final = 400
+DOUBTFUL_BREAK_COST: Final = 60
 
 
-class Seams:
+class HeadlineBreakCosts:
     """The costs of breaking a headline between two characters, learned from the issue's texts.
 
     Examples
     --------
-    >>> seams = Seams(["停车难，停车位少", "大家谈停车", "车位不够"])
+    >>> seams = HeadlineBreakCosts(["停车难，停车位少", "大家谈停车", "车位不够"])
     >>> title = "小区停车有了新办法"
     >>> [seams.cost(title, gap) for gap in (3, 2, 6)]
     [400, 60, 20]
@@ -79,24 +79,26 @@ class Seams:
         """Return the cost of breaking a title before the character at index `gap`; lower is better."""
         before, after = title[gap - 1], title[gap]
         if after in NEVER_FIRST or before in NEVER_LAST or (LETTER.match(before) and LETTER.match(after)):
-            return NEVER
+            return FORBIDDEN_BREAK_COST
         if before in CLOSING or before.isspace() or after.isspace():
             return 0
         if (
             before + after in WORDS
-            or after in CLINGS
-            or before in LEADS_ON
-            or (LETTER.match(before) and after in COUNTED)
+            or after in BAD_LINE_STARTS
+            or before in BAD_LINE_ENDS
+            or (LETTER.match(before) and after in MEASURE_WORDS)
         ):
-            return INSIDE
+            return INSIDE_WORD_COST
         met = self._pairs[before + after]
         if met > 1 and met * 3 >= min(self._single[before], self._single[after]):
-            return INSIDE
-        return 20 if before in ENDS or after in BEGINS or not HAN.match(after) else DOUBTFUL
+            return INSIDE_WORD_COST
+        return (
+            20 if before in GOOD_LINE_ENDS or after in GOOD_LINE_STARTS or not HAN.match(after) else DOUBTFUL_BREAK_COST
+        )
 
 
 @dataclass(frozen=True)
-class Head:
+class Headline:
     """A laid-out headline: its lines and font size, the deck, the byline, and the rows they take together."""
 
     lines: tuple[str, ...]
@@ -112,7 +114,7 @@ class Head:
         return len(self.lines) * self.size * LEADING + len(self.deck) * DECK * 1.4 + len(self.byline) * SMALL * 1.6
 
 
-def _gaps(text: str) -> list[int]:
+def _compute_mixed_script_gaps(text: str) -> list[int]:
     """Return the space set before each character: a quarter em between Chinese and a letter or digit."""
     mixed = (
         any(HAN.match(char) for char in pair) and any(LETTER.match(char) for char in pair) for pair in pairwise(text)
@@ -120,29 +122,35 @@ def _gaps(text: str) -> list[int]:
     return [0, *(EM // 4 if spaced else 0 for spaced in mixed)]
 
 
-def _length(text: str, widths: Widths) -> int:
-    return sum(widths[char] for char in text) + sum(_gaps(text)) - (HALF if text[-1:] in CLOSING and text else 0)
+def _measure_headline(text: str, widths: CharWidths) -> int:
+    return (
+        sum(widths[char] for char in text)
+        + sum(_compute_mixed_script_gaps(text))
+        - (HALF if text[-1:] in CLOSING and text else 0)
+    )
 
 
-def typed(title: str) -> tuple[str, ...]:
+def split_title_lines(title: str) -> tuple[str, ...]:
     """Return a title's lines as the writer typed them."""
     return tuple(line.strip() for line in title.split("\n") if line.strip())
 
 
-def parted(title: str, room: int, most: int, seams: Seams, widths: Widths) -> tuple[int, tuple[str, ...]] | None:
+def break_headline(
+    title: str, room: int, most: int, seams: HeadlineBreakCosts, widths: CharWidths
+) -> tuple[int, tuple[str, ...]] | None:
     """Break a title into at most `most` lines of `room` thousandths of an em; return None if it cannot fit.
 
     Examples
     --------
-    >>> parted("路灯修好了，夜里不再怕", 7000, 2, Seams([]), Widths())
+    >>> break_headline("路灯修好了，夜里不再怕", 7000, 2, HeadlineBreakCosts([]), CharWidths())
     (0, ('路灯修好了，', '夜里不再怕'))
 
     """
-    own = typed(title)
-    if 1 < len(own) <= most and all(_length(line, widths) <= room for line in own):
+    own = split_title_lines(title)
+    if 1 < len(own) <= most and all(_measure_headline(line, widths) <= room for line in own):
         return 0, own
     title = "".join(own)
-    gaps = _gaps(title)
+    gaps = _compute_mixed_script_gaps(title)
     sums = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
     if sums[-1] - sum(gaps) - HALF > room * most:
         return None
@@ -169,7 +177,9 @@ def parted(title: str, room: int, most: int, seams: Seams, widths: Widths) -> tu
     return None if made is None else (made[1], made[2])
 
 
-def headline(story: Story, deck: str, columns: int, *, grid: Grid, seams: Seams, widths: Widths, modest: int) -> Head:
+def lay_out_headline(
+    story: Story, deck: str, columns: int, *, grid: Grid, seams: HeadlineBreakCosts, widths: CharWidths, modest: int
+) -> Headline:
     """Choose the font size and line breaks of a headline over the given number of columns.
 
     Parameters
@@ -193,16 +203,22 @@ def headline(story: Story, deck: str, columns: int, *, grid: Grid, seams: Seams,
     sizes = SIZES[columns][min(modest, len(SIZES[columns]) - 2) :]
     tries = [(size, most) for most in range(1, LINES[columns] + 1) for size in sizes]
     tries += [(sizes[-1], most) for most in range(LINES[columns] + 1, MOST_LINES + 1)]
-    found = [(size, parted(story.title, int(width * EM / size), most, seams, widths)) for size, most in tries]
+    found = [(size, break_headline(story.title, int(width * EM / size), most, seams, widths)) for size, most in tries]
     ways = [(size, *way) for size, way in found if way]
-    own = typed(story.title)
+    own = split_title_lines(story.title)
     ways = [way for way in ways if way[2] == own] or ways  # smaller print rather than other line ends than the writer's
     size, seam, broken = next(
-        (way for least in (DOUBTFUL, INSIDE, NEVER + 1) for way in ways if way[1] < least), (sizes[-1], NEVER, ())
+        (
+            way
+            for least in (DOUBTFUL_BREAK_COST, INSIDE_WORD_COST, FORBIDDEN_BREAK_COST + 1)
+            for way in ways
+            if way[1] < least
+        ),
+        (sizes[-1], FORBIDDEN_BREAK_COST, ()),
     )
     if not broken:
-        return Head((), size, (), (), UNFIT, doubtful=False)
-    below = lines(deck, int(width / DECK), 0, widths) if deck else ()
-    writer = lines(story.byline, int(width / SMALL), 0, widths) if story.byline else ()
-    head = Head(broken, size, below, writer, 0, doubtful=seam >= DOUBTFUL)
-    return replace(head, rows=math.ceil((head.height + AIR) / grid.pitch - 0.15))
+        return Headline((), size, (), (), UNFIT, doubtful=False)
+    below = break_into_lines(deck, int(width / DECK), 0, widths) if deck else ()
+    writer = break_into_lines(story.byline, int(width / SMALL), 0, widths) if story.byline else ()
+    head = Headline(broken, size, below, writer, 0, doubtful=seam >= DOUBTFUL_BREAK_COST)
+    return replace(head, rows=math.ceil((head.height + HEADLINE_PADDING) / grid.pitch - 0.15))

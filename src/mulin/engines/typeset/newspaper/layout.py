@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from mulin.engines.typeset.newspaper.copyfit import Placed
+from mulin.engines.typeset.newspaper.copyfit import PlacedBlock
 from mulin.engines.typeset.newspaper.grid import Grid
-from mulin.engines.typeset.newspaper.heads import Head
+from mulin.engines.typeset.newspaper.heads import Headline
 from mulin.engines.typeset.newspaper.story import Filler, Story
-from mulin.engines.typeset.newspaper.table import Broken
+from mulin.engines.typeset.newspaper.table import WrappedTable
 
 
 @dataclass(frozen=True)
@@ -53,18 +53,18 @@ class Frame:
     story: Story
     part: int
     box: Box
-    head: Head
+    head: Headline
     air: int
     photo: Box | None
     caption: tuple[str, ...]
-    table: Broken | None
-    text: tuple[Placed, ...]
+    table: WrappedTable | None
+    text: tuple[PlacedBlock, ...]
     filler: Box | None
     white: int
 
 
 @dataclass(frozen=True)
-class Dropped:
+class DroppedStory:
     """A story left out of the issue, with the reason for the editor."""
 
     key: str
@@ -102,7 +102,7 @@ class Layout:
     pages: tuple[tuple[Frame, ...], ...]
     strips: tuple[Box | None, ...]
     fillers: tuple[Filler, ...]
-    dropped: tuple[Dropped, ...]
+    dropped: tuple[DroppedStory, ...]
     remarks: tuple[str, ...]
     missing: tuple[str, ...]
     white: int

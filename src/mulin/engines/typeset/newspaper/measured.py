@@ -10,22 +10,29 @@ from typing import Final, TypeVar
 import typst
 
 from mulin.engines.typeset.fonts import FontBook
-from mulin.engines.typeset.glyphs import Ink
+from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.large_print import Heading
-from mulin.engines.typeset.newspaper.cells import Item
-from mulin.engines.typeset.newspaper.copyfit import HAN, MARKS, Run, Widths, lines, split
+from mulin.engines.typeset.newspaper.cells import StoryPart
+from mulin.engines.typeset.newspaper.copyfit import (
+    HAN,
+    MARKS,
+    CharWidths,
+    LineBlock,
+    break_into_lines,
+    split_after_lines,
+)
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
-from mulin.engines.typeset.newspaper.layout import Dropped
+from mulin.engines.typeset.newspaper.layout import DroppedStory
 from mulin.engines.typeset.newspaper.story import Filler, Story
-from mulin.engines.typeset.piece import flat, paragraphs
+from mulin.engines.typeset.piece import flatten_text, split_paragraphs
 from mulin.engines.typeset.press import TEMPLATES
 
 ANY_LENGTH: Final = 10**6  # long runs are broken here, not by places to break
-LONGEST: Final = 0.6  # of a page's lines, for one part of a piece
-FIRST: Final = 0.35  # of a page's lines, before the first jump
+MAX_PART_SHARE: Final = 0.6  # of a page's lines, for one part of a piece
+FIRST_PART_SHARE: Final = 0.35  # of a page's lines, before the first jump
 
 
-def widths_of(book: FontBook, texts: Iterable[str]) -> tuple[Widths, Widths]:
+def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidths, CharWidths]:
     """Ask typst for the widths of the texts' non-Chinese characters in the body and headline fonts."""
     others = sorted({char for text in texts for char in text if char.isprintable() and not HAN.match(char)} - MARKS)
     compiler = typst.Compiler(
@@ -37,13 +44,15 @@ def widths_of(book: FontBook, texts: Iterable[str]) -> tuple[Widths, Widths]:
         package_cache_path=str(TEMPLATES),
     )
     plain, bold = json.loads(compiler.query("<widths>", field="value", one=True))
-    return Widths(zip(others, map(round, plain), strict=True)), Widths(zip(others, map(round, bold), strict=True))
+    return CharWidths(zip(others, map(round, plain), strict=True)), CharWidths(
+        zip(others, map(round, bold), strict=True)
+    )
 
 
 T = TypeVar("T")
 
 
-def _with(thing: T, **changes: object) -> T:
+def _replace_unvalidated(thing: T, **changes: object) -> T:
     """Copy an object with other field values, skipping validation: a rare character's placeholder is longer."""
     changed = copy(thing)
     for name, value in changes.items():
@@ -51,24 +60,26 @@ def _with(thing: T, **changes: object) -> T:
     return changed
 
 
-def inked(story: Story, ink: Ink) -> Story:
+def sanitize_story(story: Story, ink: TextSanitizer) -> Story:
     """Return a copy of a story with every undrawable character replaced."""
-    plain = {name: ink.make_printable(flat(getattr(story, name))) for name in ("deck", "byline", "section")}
-    photo = story.photo and _with(
+    plain = {name: ink.make_printable(flatten_text(getattr(story, name))) for name in ("deck", "byline", "section")}
+    photo = story.photo and _replace_unvalidated(
         story.photo,
-        **{name: ink.make_printable(flat(getattr(story.photo, name))) for name in ("alt", "caption", "credit")},
+        **{name: ink.make_printable(flatten_text(getattr(story.photo, name))) for name in ("alt", "caption", "credit")},
     )
-    title = "\n".join(ink.make_printable(part) for part in paragraphs([story.title]))
+    title = "\n".join(ink.make_printable(part) for part in split_paragraphs([story.title]))
     text = [type(block)(ink.make_printable(block.text)) for block in story.text]
-    table = story.table and _with(
+    table = story.table and _replace_unvalidated(
         story.table,
-        columns=[_with(column, title=ink.make_printable(column.title)) for column in story.table.columns],
-        rows=[[ink.make_printable(flat(cell)) for cell in row] for row in story.table.rows],
+        columns=[
+            _replace_unvalidated(column, title=ink.make_printable(column.title)) for column in story.table.columns
+        ],
+        rows=[[ink.make_printable(flatten_text(cell)) for cell in row] for row in story.table.rows],
     )
-    return _with(story, **plain, title=title, text=text, photo=photo, table=table)
+    return _replace_unvalidated(story, **plain, title=title, text=text, photo=photo, table=table)
 
 
-def texts(story: Story) -> list[str]:
+def list_story_texts(story: Story) -> list[str]:
     """Return every text of a story whose width affects the layout."""
     photo = [story.photo.caption, story.photo.credit] if story.photo else []
     table = [cell for row in story.table.rows for cell in row] if story.table else []
@@ -76,44 +87,48 @@ def texts(story: Story) -> list[str]:
     return [story.title, story.deck, story.byline, *photo, *heads, *table, *(block.text for block in story.text)]
 
 
-def inked_filler(filler: Filler, ink: Ink) -> Filler:
+def sanitize_filler(filler: Filler, ink: TextSanitizer) -> Filler:
     """Return a copy of a filler text with every undrawable character replaced."""
-    return _with(filler, title=ink.make_printable(flat(filler.title)), text=ink.make_printable(flat(filler.text)))
+    return _replace_unvalidated(
+        filler, title=ink.make_printable(flatten_text(filler.title)), text=ink.make_printable(flatten_text(filler.text))
+    )
 
 
-def runs_of(story: Story, measure: int, plain: Widths, bold: Widths) -> tuple[Run, ...]:
+def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: CharWidths) -> tuple[LineBlock, ...]:
     """Break a story's text into lines, followed by its QR code; a trailing heading is left out."""
-    runs: list[Run] = []
+    runs: list[LineBlock] = []
     for block in story.text:
-        for part in paragraphs([block.text]):
+        for part in split_paragraphs([block.text]):
             if isinstance(block, Heading):
-                runs.append(Run("head", lines(part, measure, 0, bold)))
+                runs.append(LineBlock("head", break_into_lines(part, measure, 0, bold)))
             else:
-                runs.append(Run("text", lines(part, measure, 2, plain)))
+                runs.append(LineBlock("text", break_into_lines(part, measure, 2, plain)))
     while runs[-1].kind == "head":
         runs.pop()
     if story.link:
-        runs.append(Run("code", ("扫码打开", story.number, "", "")))
+        runs.append(LineBlock("code", ("扫码打开", story.number, "", "")))
     return tuple(runs)
 
 
-def parts(story: Story, runs: tuple[Run, ...], grid: Grid, page: int, pages: int) -> list[Item] | Dropped:
+def split_long_story(
+    story: Story, runs: tuple[LineBlock, ...], grid: Grid, page: int, pages: int
+) -> list[StoryPart] | DroppedStory:
     """Split a story that is too long for one page over consecutive pages, or return why it must be dropped."""
     photo = story.photo.size() if story.photo else None
     total, room = sum(len(run.lines) for run in runs), grid.rows * COLUMNS
-    longest = int(room * LONGEST)
+    longest = int(room * MAX_PART_SHARE)
     if total <= longest:
-        return [Item(story, 0, runs, photo, table=story.table)]
-    more = -(-(total - int(room * FIRST)) // longest)
+        return [StoryPart(story, 0, runs, photo, table=story.table)]
+    more = -(-(total - int(room * FIRST_PART_SHARE)) // longest)
     if not story.must or page + more >= pages:
         why = "又不是必登稿" if not story.must else f"从第 {page + 1} 版起接排也放不下"
-        return Dropped(story.key, f"正文有 {total} 行，一版里一篇最多排 {longest} 行，{why}。请删短，或分几期登。")
-    made, rest, most = [], runs, int(room * FIRST)
+        return DroppedStory(story.key, f"正文有 {total} 行，一版里一篇最多排 {longest} 行，{why}。请删短，或分几期登。")
+    made, rest, most = [], runs, int(room * FIRST_PART_SHARE)
     for part in range(more + 1):
-        first, rest = split(rest, most if part < more else total)
+        first, rest = split_after_lines(rest, most if part < more else total)
         if part < more:
-            first += (Run("jump", (f"（下转第{page + part + 2}版）",)),)
+            first += (LineBlock("jump", (f"（下转第{page + part + 2}版）",)),)
         follows = f"（上接第{page + part}版）" if part else ""
-        made.append(Item(story, part, first, None if part else photo, follows, None if part else story.table))
+        made.append(StoryPart(story, part, first, None if part else photo, follows, None if part else story.table))
         most = -(-sum(len(run.lines) for run in rest) // max(1, more - part))
     return made

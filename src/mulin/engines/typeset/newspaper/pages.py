@@ -14,24 +14,33 @@ from typing import Final
 
 import numpy as np
 
-from mulin.engines.typeset.newspaper.cells import FILLED, FILLER, GAP, NEVER, PANEL, WHITE, Cells, Costs
+from mulin.engines.typeset.newspaper.cells import (
+    EMPTY_LINE_COST,
+    FILLER_BOX_COST,
+    FILLER_LINE_COST,
+    FILLER_ROW_RANGE,
+    GAP,
+    IMPOSSIBLE_COST,
+    CellLayouts,
+    CostsByHeight,
+)
 from mulin.engines.typeset.newspaper.grid import COLUMNS
 
 Column = tuple[int, tuple[int, ...]]
 """Width, and the pieces in it from top to bottom."""
 
-ALONE: Final = 30
-MUST: Final = 100_000
+SINGLE_STORY_BAND_COST: Final = 30
+REQUIRED_STORY_COST: Final = 100_000
 
 
-def arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
+def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
     """Return every way to arrange one to three stories in a horizontal band, the first of them leading.
 
     Examples
     --------
-    >>> arrangements((7, 4))[0]
+    >>> list_band_arrangements((7, 4))[0]
     ((3, (7,)), (2, (4,)))
-    >>> all(sum(width for width, _ in way) == 5 for way in arrangements((1, 2, 3)))
+    >>> all(sum(width for width, _ in way) == 5 for way in list_band_arrangements((1, 2, 3)))
     True
 
     """
@@ -52,12 +61,12 @@ def arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 
 
 @cache
-def steps(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
+def list_band_transitions(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
     """For each bitmask of placed stories, list the next bands: the first unplaced story and up to two others.
 
     Examples
     --------
-    >>> steps(3)[0]
+    >>> list_band_transitions(3)[0]
     ((1, (0,)), (3, (0, 1)), (5, (0, 2)), (7, (0, 1, 2)))
 
     """
@@ -78,7 +87,7 @@ class Band:
 
 
 @dataclass(frozen=True)
-class Page:
+class SolvedPage:
     """A solved page: its cost, its bands from the top, the stories left out, and the empty rows at its foot."""
 
     cost: int
@@ -87,10 +96,10 @@ class Page:
     strip: int
 
 
-class Pages:
+class PageSolver:
     """The exact solver for single pages, which caches the results that pages have in common."""
 
-    def __init__(self, cells: Cells, *, fillers: bool) -> None:
+    def __init__(self, cells: CellLayouts, *, fillers: bool) -> None:
         self._cells = cells
         parted = {item.story.key for item in cells.items if item.part}
         self._whole = {piece for piece, item in enumerate(cells.items) if item.story.key in parted}  # all parts or none
@@ -98,25 +107,27 @@ class Pages:
         down = np.arange(size)[:, None] - np.arange(size)[None, :]
         self._shift = np.where(down < 0, size - 1, down)
         self._shift[-1] = size - 1
-        self._bands: dict[tuple[int, ...], tuple[Costs, tuple[Costs, ...]]] = {}
-        self._stacks: dict[tuple[int, tuple[int, ...]], Costs] = {}
-        self._solved: dict[tuple[int, tuple[int, ...]], Page] = {}
-        self._strip = COLUMNS * WHITE * np.arange(size, dtype=np.int64)
+        self._bands: dict[tuple[int, ...], tuple[CostsByHeight, tuple[CostsByHeight, ...]]] = {}
+        self._stacks: dict[tuple[int, tuple[int, ...]], CostsByHeight] = {}
+        self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}
+        self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(size, dtype=np.int64)
         if fillers:
-            low, high = FILLER
-            self._strip[low : high + 1] = PANEL + COLUMNS * FILLED * np.arange(low, high + 1)
+            low, high = FILLER_ROW_RANGE
+            self._strip[low : high + 1] = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * np.arange(low, high + 1)
         self.nodes = 0
 
-    def _stack_costs(self, above: Costs, below: Costs) -> Costs:
+    def _stack_costs(self, above: CostsByHeight, below: CostsByHeight) -> CostsByHeight:
         """Return, for every total height, the least cost of stacking one block above another."""
         self.nodes += 1
-        heights = np.flatnonzero(below < NEVER)
+        heights = np.flatnonzero(below < IMPOSSIBLE_COST)
         if not len(heights):
             return below
-        joined: Costs = np.minimum((above[self._shift[:, heights]] + below[heights]).min(axis=1), NEVER)
+        joined: CostsByHeight = np.minimum(
+            (above[self._shift[:, heights]] + below[heights]).min(axis=1), IMPOSSIBLE_COST
+        )
         return joined
 
-    def _get_column_costs(self, width: int, pieces: tuple[int, ...]) -> Costs:
+    def _get_column_costs(self, width: int, pieces: tuple[int, ...]) -> CostsByHeight:
         if len(pieces) == 1:
             return self._cells.get_costs_by_height(pieces[0], width)
         if (width, pieces) not in self._stacks:
@@ -124,12 +135,12 @@ class Pages:
             self._stacks[width, pieces] = self._stack_costs(above, below)
         return self._stacks[width, pieces]
 
-    def _get_band_costs(self, band: tuple[int, ...]) -> tuple[Costs, tuple[Costs, ...]]:
+    def _get_band_costs(self, band: tuple[int, ...]) -> tuple[CostsByHeight, tuple[CostsByHeight, ...]]:
         if band not in self._bands:
             ways = []
-            for way in arrangements(band):
-                total = np.minimum(sum(self._get_column_costs(width, pieces) for width, pieces in way), NEVER)
-                ways.append(total + (ALONE if len(band) == 1 else 0))
+            for way in list_band_arrangements(band):
+                total = np.minimum(sum(self._get_column_costs(width, pieces) for width, pieces in way), IMPOSSIBLE_COST)
+                ways.append(total + (SINGLE_STORY_BAND_COST if len(band) == 1 else 0))
             self._bands[band] = np.minimum.reduce(ways), tuple(ways)
         return self._bands[band]
 
@@ -137,34 +148,37 @@ class Pages:
         """Return the cost of leaving a story out of the issue."""
         story = self._cells.items[piece].story
         if piece in self._whole:
-            return 10 * MUST
-        return MUST if story.must else 300 + 120 * story.priority
+            return 10 * REQUIRED_STORY_COST
+        return REQUIRED_STORY_COST if story.must else 300 + 120 * story.priority
 
-    def solve(self, rows: int, pieces: tuple[int, ...]) -> Page:
+    def solve(self, rows: int, pieces: tuple[int, ...]) -> SolvedPage:
         """Return the cheapest layout of a page with the given rows and stories (most important first)."""
         if (rows, pieces) not in self._solved:
             self._solved[rows, pieces] = self._solve_by_subset_dp(rows + GAP, pieces)
         return self._solved[rows, pieces]
 
-    def _solve_by_subset_dp(self, size: int, pieces: tuple[int, ...]) -> Page:
+    def _solve_by_subset_dp(self, size: int, pieces: tuple[int, ...]) -> SolvedPage:
         whole = (1 << len(pieces)) - 1
-        start = np.full(len(self._strip), NEVER, dtype=np.int64)
+        start = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
         start[0] = 0
-        costs: dict[int, Costs] = {0: start}
+        costs: dict[int, CostsByHeight] = {0: start}
         came: dict[int, list[tuple[int, tuple[int, ...]]]] = {}
         for placed in range(whole):
             if placed not in costs:
                 continue
             here = costs[placed]
-            for after, places in steps(len(pieces))[placed]:
+            for after, places in list_band_transitions(len(pieces))[placed]:
                 band = tuple(pieces[place] for place in places)
                 below = self._get_band_costs(band)[0]
-                if below.min() < NEVER:
+                if below.min() < IMPOSSIBLE_COST:
                     reached = self._stack_costs(here, below)
                     costs[after] = np.minimum(costs[after], reached) if after in costs else reached
                     came.setdefault(after, []).append((placed, band))
-            first = steps(len(pieces))[placed][0][1][0]
-            after, reached = placed | 1 << first, np.minimum(here + self.get_omission_cost(pieces[first]), NEVER)
+            first = list_band_transitions(len(pieces))[placed][0][1][0]
+            after, reached = (
+                placed | 1 << first,
+                np.minimum(here + self.get_omission_cost(pieces[first]), IMPOSSIBLE_COST),
+            )
             costs[after] = np.minimum(costs[after], reached) if after in costs else reached
             came.setdefault(after, []).append((placed, ()))
         ends = costs[whole][size::-1] + self._strip[: size + 1]
@@ -173,11 +187,11 @@ class Pages:
 
     def _trace_back_page(
         self,
-        costs: dict[int, Costs],
+        costs: dict[int, CostsByHeight],
         came: dict[int, list[tuple[int, tuple[int, ...]]]],
         pieces: tuple[int, ...],
         end: tuple[int, int, int, int],
-    ) -> Page:
+    ) -> SolvedPage:
         """Reconstruct the cheapest page by walking back through the dynamic programme's costs."""
         total, placed, row, strip = end
         bands: list[Band] = []
@@ -187,15 +201,15 @@ class Pages:
             if band:
                 ways = self._get_band_costs(band)[1]
                 way = min(range(len(ways)), key=lambda index: int(ways[index][height]))
-                bands.append(Band(arrangements(band)[way], height))
+                bands.append(Band(list_band_arrangements(band)[way], height))
             else:
                 out.append(pieces[(placed ^ before).bit_length() - 1])
             placed, row = before, row - height
-        return Page(total, tuple(reversed(bands)), tuple(out), strip)
+        return SolvedPage(total, tuple(reversed(bands)), tuple(out), strip)
 
     def _find_previous_step(
         self,
-        costs: dict[int, Costs],
+        costs: dict[int, CostsByHeight],
         came: dict[int, list[tuple[int, tuple[int, ...]]]],
         pieces: tuple[int, ...],
         placed: int,

@@ -6,29 +6,29 @@ import random
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from mulin.engines.typeset.newspaper.cells import Cells, Costs
+from mulin.engines.typeset.newspaper.cells import CellLayouts, CostsByHeight
 from mulin.engines.typeset.newspaper.grid import COLUMNS
-from mulin.engines.typeset.newspaper.pages import Page, Pages
+from mulin.engines.typeset.newspaper.pages import PageSolver, SolvedPage
 
 MOST_ON_A_PAGE: Final = 8
-AWAY: Final = 40  # a piece far from its section
-BURIED: Final = 150  # the most important piece not on the first page
-WAITING: Final = -1
+WRONG_SECTION_COST: Final = 40  # a piece far from its section
+BURIED_LEAD_COST: Final = 150  # the most important piece not on the first page
+UNPLACED: Final = -1
 
 
-class Search:
+class PageAssignmentSearch:
     """A local search for the page of each story, keeping every move that lowers the issue's cost."""
 
-    def __init__(self, cells: Cells, pages: Pages, rows: Sequence[int], pinned: Mapping[int, int]) -> None:
+    def __init__(self, cells: CellLayouts, pages: PageSolver, rows: Sequence[int], pinned: Mapping[int, int]) -> None:
         self.cells, self.pages, self._rows, self._pinned = cells, pages, rows, pinned
         self._rank = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
         self._homes = self._assign_section_pages()
-        self._place = [WAITING] * len(cells.items)
+        self._place = [UNPLACED] * len(cells.items)
         free = [row * COLUMNS for row in rows]
         for piece in sorted(self._rank, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)):
             page = self._choose_initial_page(piece, free)
             self._place[piece] = page
-            if page != WAITING:
+            if page != UNPLACED:
                 free[page] -= self.estimate_story_area(piece)
 
     def _get_importance_sort_key(self, piece: int) -> tuple[int, bool, int]:
@@ -45,7 +45,7 @@ class Search:
         tries = [(int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_costs_by_width(piece)]
         return min(tries)[1]
 
-    def _list_costs_by_width(self, piece: int) -> list[tuple[int, Costs]]:
+    def _list_costs_by_width(self, piece: int) -> list[tuple[int, CostsByHeight]]:
         return [(width, self.cells.get_costs_by_height(piece, width)) for width in range(1, COLUMNS + 1)]
 
     def _choose_initial_page(self, piece: int, free: Sequence[int]) -> int:
@@ -56,26 +56,26 @@ class Search:
         fitting = [page for page in room if free[page] >= area * 0.9]
         if not fitting and must and room:
             return max(room, key=lambda page: free[page])
-        return min(fitting, key=lambda page: (self._get_misplacement_cost(piece, page), -free[page]), default=WAITING)
+        return min(fitting, key=lambda page: (self._get_misplacement_cost(piece, page), -free[page]), default=UNPLACED)
 
     def _get_misplacement_cost(self, piece: int, page: int) -> int:
         story = self.cells.items[piece].story
         if story.priority >= 9:
-            return BURIED if page else 0
+            return BURIED_LEAD_COST if page else 0
         if not page and len(self._rows) > 1:
-            return 0 if story.priority >= 7 else AWAY
-        return AWAY if self._homes.get(story.section, page) != page else 0
+            return 0 if story.priority >= 7 else WRONG_SECTION_COST
+        return WRONG_SECTION_COST if self._homes.get(story.section, page) != page else 0
 
-    def get_solved_page(self, number: int) -> Page:
+    def get_solved_page(self, number: int) -> SolvedPage:
         """Return the layout of one page under the current assignment of stories."""
         return self._solve_page(self._place, number)
 
-    def _solve_page(self, place: Sequence[int], number: int) -> Page:
+    def _solve_page(self, place: Sequence[int], number: int) -> SolvedPage:
         return self.pages.solve(self._rows[number], tuple(piece for piece in self._rank if place[piece] == number))
 
     def _compute_total_cost(self, place: Sequence[int]) -> int:
-        waiting = sum(self.pages.get_omission_cost(piece) for piece, page in enumerate(place) if page == WAITING)
-        away = sum(self._get_misplacement_cost(piece, page) for piece, page in enumerate(place) if page != WAITING)
+        waiting = sum(self.pages.get_omission_cost(piece) for piece, page in enumerate(place) if page == UNPLACED)
+        away = sum(self._get_misplacement_cost(piece, page) for piece, page in enumerate(place) if page != UNPLACED)
         return waiting + away + sum(self._solve_page(place, number).cost for number in range(len(self._rows)))
 
     def run(self, chance: random.Random, budget: int) -> None:

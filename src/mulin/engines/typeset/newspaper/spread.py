@@ -6,19 +6,19 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from mulin.engines.typeset.fonts import FontBook
-from mulin.engines.typeset.newspaper.fit import fit
-from mulin.engines.typeset.newspaper.grid import A3, larger
+from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
+from mulin.engines.typeset.newspaper.grid import A3, enlarge_grid
 from mulin.engines.typeset.newspaper.layout import Layout
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE
 from mulin.engines.typeset.newspaper.story import Filler, Story
 
-LARGER: Final = (13, 12, 11, 10)  # characters to a line
-WAIT: Final = 10  # one piece in so many may wait for the next issue before there are more pages
-FULL: Final = 2  # percent of white at which a page looks full
-TRIED: Final = 300  # nodes for each try; the way that is taken is then searched with the whole budget
+LARGER_PRINT_MEASURES: Final = (13, 12, 11, 10)  # characters to a line
+DROP_ONE_IN: Final = 10  # one piece in so many may wait for the next issue before there are more pages
+FULL_PAGE_WHITE_PERCENT: Final = 2  # percent of white at which a page looks full
+TRIAL_NODE_BUDGET: Final = 300  # nodes for each try; the way that is taken is then searched with the whole budget
 
 
-def spread(
+def fit_to_fewest_pages(
     items: Sequence[Story],
     choices: Sequence[int],
     *,
@@ -33,7 +33,7 @@ def spread(
     Parameters
     ----------
     items, pins, seed, node_budget, fillers, book
-        As for `fit`.
+        As for `fit_stories_to_pages`.
     choices
         How many pages the issue may have, the fewest first.
 
@@ -44,27 +44,29 @@ def spread(
     Raises
     ------
     BadSheet
-        As `fit` does.
+        As `fit_stories_to_pages` does.
 
     """
     book = book or FontBook.of_machine()
 
-    def tried(pages: int, measure: int, nodes: int = TRIED) -> Layout:
-        grid = larger(A3, measure)
-        return fit(items, pages, grid, pins=pins, seed=seed, node_budget=nodes, fillers=fillers, book=book)
+    def tried(pages: int, measure: int, nodes: int = TRIAL_NODE_BUDGET) -> Layout:
+        grid = enlarge_grid(A3, measure)
+        return fit_stories_to_pages(
+            items, pages, grid, pins=pins, seed=seed, node_budget=nodes, fillers=fillers, book=book
+        )
 
     least = max((pins or {}).values(), default=1)
     enough = [pages for pages in choices if pages >= least and pages * MOST_ON_A_PAGE >= len(items)] or choices[-1:]
     layouts = []
     for pages in enough:
         layouts.append(tried(pages, A3.measure))
-        if len(layouts[-1].dropped) <= len(items) // WAIT:
+        if len(layouts[-1].dropped) <= len(items) // DROP_ONE_IN:
             break
     best = min(layouts, key=lambda layout: len(layout.dropped))
-    for measure in LARGER:
+    for measure in LARGER_PRINT_MEASURES:
         other = tried(len(best.pages), measure)
         if len(other.dropped) > len(best.dropped):
             break
-        if other.white_percent <= max(FULL, best.white_percent):
+        if other.white_percent <= max(FULL_PAGE_WHITE_PERCENT, best.white_percent):
             best = other
     return tried(len(best.pages), best.grid.measure, node_budget)

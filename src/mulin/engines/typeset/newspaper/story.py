@@ -20,7 +20,7 @@ from mulin.engines.typeset.piece import BadSheet
 
 LONGEST: Final = 30_000
 MOST_PIXELS: Final = {"JPEG": 120_000_000}  # a JPEG is read at the size that is needed
-MOST_OTHERS: Final = 40_000_000
+MAX_NON_JPEG_PIXELS: Final = 40_000_000
 PRINT_PPI: Final = 200
 COLOUR: Final = re.compile("#[0-9a-f]{6}")
 
@@ -36,9 +36,9 @@ class Photo:
     focus: tuple[int, int] = (50, 40)
 
     def __post_init__(self) -> None:
-        piece.line("照片的内容", self.alt, 300)
-        piece.line("照片的说明", self.caption, 120)
-        piece.line("摄影", self.credit, 40, needed=False)
+        piece.validate_text("照片的内容", self.alt, 300)
+        piece.validate_text("照片的说明", self.caption, 120)
+        piece.validate_text("摄影", self.credit, 40, needed=False)
         if not all(0 <= share <= 100 for share in self.focus):
             raise BadSheet("照片的重点", "要在 0 到 100 之间")
         self.size()
@@ -56,7 +56,7 @@ class Photo:
         """Return the photo's width and height in pixels, after applying its EXIF rotation."""
         with self._open_image() as image:
             width, height = image.size
-            most = MOST_PIXELS.get(image.format or "", MOST_OTHERS)
+            most = MOST_PIXELS.get(image.format or "", MAX_NON_JPEG_PIXELS)
             turned = image.getexif().get(0x0112, 1) >= 5
         if width * height > most:
             raise BadSheet("照片", "太大了，请先缩小")
@@ -125,13 +125,13 @@ class Story:
     number: str = ""
 
     def __post_init__(self) -> None:
-        piece.line("标题", self.title, 120)
-        piece.line("副题", self.deck, 120, needed=False)
-        piece.line("作者", self.byline, 60, needed=False)
-        piece.line("栏目", self.section, 12, needed=False)
-        piece.code("编号", self.number, needed=False)
+        piece.validate_text("标题", self.title, 120)
+        piece.validate_text("副题", self.deck, 120, needed=False)
+        piece.validate_text("作者", self.byline, 60, needed=False)
+        piece.validate_text("栏目", self.section, 12, needed=False)
+        piece.validate_code("编号", self.number, needed=False)
         if self.link:
-            piece.link(self.link)
+            piece.validate_link(self.link)
         if self.photo and self.table:
             raise BadSheet("照片", "一篇里照片和表只能有一样")
         if not 1 <= self.priority <= 10:
@@ -139,7 +139,7 @@ class Story:
         if not any(isinstance(block, Paragraph) and not piece.is_blank(block.text) for block in self.text):
             raise BadSheet("正文", "不能空着")
         for block in self.text:
-            piece.line("正文", block.text, LONGEST, needed=False)
+            piece.validate_text("正文", block.text, LONGEST, needed=False)
 
 
 @dataclass(frozen=True)
@@ -150,12 +150,12 @@ class Filler:
     text: str
 
     def __post_init__(self) -> None:
-        piece.line("补白的标题", self.title, 12)
-        piece.line("补白", self.text, 60)
+        piece.validate_text("补白的标题", self.title, 12)
+        piece.validate_text("补白", self.text, 60)
 
 
 @dataclass(frozen=True, kw_only=True)
-class Paper:
+class Newspaper:
     """A newspaper issue's masthead and imprint details.
 
     Attributes
@@ -192,13 +192,13 @@ class Paper:
     numbered: bool = True
 
     def __post_init__(self) -> None:
-        piece.line("报名", self.name, 12)
-        piece.line("主办", self.publisher, 26)
-        piece.line("报头的话", self.motto, 26, needed=False)
-        piece.line("核对", self.proof, 90, needed=False)
-        piece.line("许可", self.licence, 60, needed=False)
-        piece.line("版本记录", self.imprint, 200, needed=False)
-        piece.phone(self.phone)
+        piece.validate_text("报名", self.name, 12)
+        piece.validate_text("主办", self.publisher, 26)
+        piece.validate_text("报头的话", self.motto, 26, needed=False)
+        piece.validate_text("核对", self.proof, 90, needed=False)
+        piece.validate_text("许可", self.licence, 60, needed=False)
+        piece.validate_text("版本记录", self.imprint, 200, needed=False)
+        piece.validate_phone(self.phone)
         if self.link:
-            piece.link(self.link)
-        piece.shaped("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")
+            piece.validate_link(self.link)
+        piece.validate_pattern("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")

@@ -9,19 +9,19 @@ from typing import Final, Literal
 
 from mulin.engines.typeset import piece
 from mulin.engines.typeset.list_sheet import Column, check_table
-from mulin.engines.typeset.newspaper.copyfit import Widths, lines
-from mulin.engines.typeset.piece import BadSheet, flat
+from mulin.engines.typeset.newspaper.copyfit import CharWidths, break_into_lines
+from mulin.engines.typeset.piece import BadSheet, flatten_text
 
 Tone = Literal["good", "late", ""]
 
-PRINT: Final = 9  # points
+TABLE_FONT_SIZE: Final = 9  # points
 LINE: Final = 12.5
 PADDING: Final = 6  # between two rows
 INSET: Final = 8  # between two cells
 NARROWEST: Final = 4  # characters
-HIGHEST: Final = 4  # lines of a cell
+MAX_CELL_LINES: Final = 4  # lines of a cell
 LOOSEST: Final = 1.4  # of its least height, when a page has room
-MOST: Final = 60
+MAX_TABLE_ROWS: Final = 60
 
 
 @dataclass(frozen=True)
@@ -33,17 +33,17 @@ class Table:
     tones: Sequence[Tone] = ()
 
     def __post_init__(self) -> None:
-        if not 1 <= len(self.rows) <= MOST:
-            raise BadSheet("表", f"要有 1 到 {MOST} 行")
+        if not 1 <= len(self.rows) <= MAX_TABLE_ROWS:
+            raise BadSheet("表", f"要有 1 到 {MAX_TABLE_ROWS} 行")
         check_table(self.columns, self.rows)
         if self.tones and len(self.tones) != len(self.rows):
             raise BadSheet("表", "每一行要有一种颜色")
         for tone in self.tones:
-            piece.one_of("行的颜色", tone, ("good", "late", ""))
+            piece.validate_choice("行的颜色", tone, ("good", "late", ""))
 
 
 @dataclass(frozen=True)
-class Broken:
+class WrappedTable:
     """A table laid out at one width: column positions and widths, and each cell's lines, header row first."""
 
     edges: tuple[tuple[float, float], ...]
@@ -60,15 +60,15 @@ class Broken:
         return math.ceil(high / pitch), math.floor(high * LOOSEST / pitch) + 1
 
 
-def broken(table: Table, width: float, widths: Widths) -> Broken | None:
+def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable | None:
     """Break a table's cells into lines at a width in points; return None if it would be too narrow to read.
 
     Examples
     --------
     >>> table = Table([Column("答应了什么", 3), Column("怎样了", 1)], [["换一盏声控灯", "办好了"]])
-    >>> broken(table, 140, Widths()) is None
+    >>> wrap_table(table, 140, CharWidths()) is None
     True
-    >>> broken(table, 290, Widths()).rows[1]
+    >>> wrap_table(table, 290, CharWidths()).rows[1]
     (('换一盏声控灯',), ('办好了',))
 
     """
@@ -78,15 +78,15 @@ def broken(table: Table, width: float, widths: Widths) -> Broken | None:
         wide = (width + INSET) * column.share / total
         edges.append((left, wide - INSET))
         left += wide
-    if min(wide for _, wide in edges) < NARROWEST * PRINT:
+    if min(wide for _, wide in edges) < NARROWEST * TABLE_FONT_SIZE:
         return None
     rows = tuple(
         tuple(
-            lines(flat(text), int(wide / PRINT), 0, widths) or ("",)
+            break_into_lines(flatten_text(text), int(wide / TABLE_FONT_SIZE), 0, widths) or ("",)
             for text, (_, wide) in zip(cells, edges, strict=True)
         )
         for cells in [[column.title for column in table.columns], *table.rows]
     )
-    if max(len(cell) for row in rows for cell in row) > HIGHEST:
+    if max(len(cell) for row in rows for cell in row) > MAX_CELL_LINES:
         return None
-    return Broken(tuple(edges), rows)
+    return WrappedTable(tuple(edges), rows)

@@ -14,11 +14,11 @@ from mulin.engines.typeset.newspaper.story import Photo
 
 PICTURE: Final = re.compile(rb"<</Length (\d+)[^>]*/DCTDecode/Width (\d+)/Height (\d+)[^>]*>>\s*stream\r?\n")
 EMPTY: Final = (238, 236, 230)
-ALIKE: Final = 3  # of 255, on average: what saving the same cut once more changes, and no more
+MAX_PIXEL_DIFFERENCE: Final = 3  # of 255, on average: what saving the same cut once more changes, and no more
 PAGE: Final = b"#set page(width: auto, height: auto, margin: 0pt)\n#image(sys.inputs.file, page: int(sys.inputs.page))"
 
 
-def without(pdf: bytes, photo: Photo) -> bytes:
+def remove_photo_from_pdf(pdf: bytes, photo: Photo) -> bytes:
     """Return a newspaper PDF with a photo blanked out, or the same bytes if the photo is not in it.
 
     The picture itself goes, it is not covered: nobody finds it in the file any more.
@@ -27,25 +27,25 @@ def without(pdf: bytes, photo: Photo) -> bytes:
     for found in PICTURE.finditer(pdf):
         length, width, height = map(int, found.groups())
         start = found.end()
-        if _same(pdf[start : start + length], photo.crop_to_jpeg(width, height)):
+        if _are_images_alike(pdf[start : start + length], photo.crop_to_jpeg(width, height)):
             # Pad the replacement to the old length, so that the PDF's byte offsets stay valid.
-            parts += [pdf[end:start], _empty(width, height).ljust(length, b"\0")]
+            parts += [pdf[end:start], _build_blank_jpeg(width, height).ljust(length, b"\0")]
             end = start + length
     return b"".join([*parts, pdf[end:]])
 
 
-def page_picture(pdf: Path, number: int, *, ppi: int) -> bytes:
+def render_pdf_page_png(pdf: Path, number: int, *, ppi: int) -> bytes:
     """Render one page of a PDF file as a PNG."""
     asked = {"file": f"/{pdf.name}", "page": str(number)}
     return cast("bytes", typst.Compiler(PAGE, root=str(pdf.parent), sys_inputs=asked).compile(format="png", ppi=ppi))
 
 
-def _same(one: bytes, other: bytes) -> bool:
+def _are_images_alike(one: bytes, other: bytes) -> bool:
     with Image.open(io.BytesIO(one)) as left, Image.open(io.BytesIO(other)) as right:
-        return max(ImageStat.Stat(ImageChops.difference(left, right)).mean) < ALIKE
+        return max(ImageStat.Stat(ImageChops.difference(left, right)).mean) < MAX_PIXEL_DIFFERENCE
 
 
-def _empty(width: int, height: int) -> bytes:
+def _build_blank_jpeg(width: int, height: int) -> bytes:
     """Return a plain progressive JPEG, which is smaller than any photo of the same dimensions."""
     file = io.BytesIO()
     Image.new("RGB", (width, height), EMPTY).save(file, "JPEG", progressive=True, optimize=True)

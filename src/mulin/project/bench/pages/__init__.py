@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from mulin.project.bench import Figure, Options, peak_memory_mb
-from mulin.project.bench.cluster import database_url
+from mulin.project.bench import Figure, Options, get_peak_memory_mb
+from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
-from mulin.project.bench.pages.town import FULL, QUICK, Size
+from mulin.project.bench.pages.town import FULL, QUICK, TownSize
 
 TITLE = "pages: CPU and queries of a request at 50,000 residents and 20,000 matters, beside a bare Django view"
 
@@ -23,16 +23,16 @@ TITLE = "pages: CPU and queries of a request at 50,000 residents and 20,000 matt
 def run(options: Options) -> Iterator[Figure]:
     """Build or reuse the benchmark town, then measure its pages."""
     size = QUICK if options.quick else FULL
-    with _standing(size, options):
-        yield from figures(size, rounds=3 if options.quick else 5, times=5 if options.quick else 10)
+    with _use_benchmark_town(size, options):
+        yield from bench_all_pages(size, rounds=3 if options.quick else 5, times=5 if options.quick else 10)
 
 
-def public_page(options: Options) -> Iterator[Figure]:
+def bench_community_page(options: Options) -> Iterator[Figure]:
     """Measure the public page of a community in the small benchmark town."""
-    with _standing(QUICK, options):
+    with _use_benchmark_town(QUICK, options):
         from mulin.project.bench.pages import measuring, routes  # noqa: PLC0415
 
-        named = {route.name: route for route in routes.routes(routes.today())}
+        named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
         measured = measuring.page(named["community"], yardstick=named["matter_list"], rounds=5, times=10)
         found = {figure.name: figure for figure in measured}
         yield replace(found["community.cpu_ms"], name="public_page.cpu_ms", target=15)
@@ -40,19 +40,19 @@ def public_page(options: Options) -> Iterator[Figure]:
 
 
 @contextmanager
-def _standing(size: Size, options: Options) -> Iterator[None]:
+def _use_benchmark_town(size: TownSize, options: Options) -> Iterator[None]:
     """Set up Django on the benchmark town's database, building the town first if needed."""
-    with database_url(options, os.environ.get("DATABASE_URL", "")) as url:
-        town.set_up(size, url)
+    with provide_database_url(options, os.environ.get("DATABASE_URL", "")) as url:
+        town.set_up_django_for_town(size, url)
         town.build_town(size)
-        town.working_copy(size)
+        town.switch_to_database_copy(size)
         try:
             yield
         finally:
-            town.leave()
+            town.close_database_connections()
 
 
-def figures(size: Size, *, rounds: int, times: int) -> Iterator[Figure]:
+def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figure]:
     """Measure every listed page of the town that is in the database."""
     from mulin.apps.voice.models import Matter  # noqa: PLC0415
     from mulin.core.people.models import Person  # noqa: PLC0415
@@ -60,16 +60,16 @@ def figures(size: Size, *, rounds: int, times: int) -> Iterator[Figure]:
 
     yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
     yield Figure("town.matters", Matter.objects.count())
-    named = {route.name: route for route in routes.routes(routes.today())}
+    named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
     for route in named.values():
         yield from measuring.page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
-    yield from elections.saving()
-    yield _month()
-    bare.clear()
-    yield Figure("memory.peak_mb", round(peak_memory_mb(), 1), "MB", note=f"load {measuring.load()}")
+    yield from elections.bench_ballot_saving()
+    yield _bench_monthly_indicators()
+    bare.delete_bare_voices()
+    yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.load()}")
 
 
-def _month() -> Figure:
+def _bench_monthly_indicators() -> Figure:
     """Time computing all of last month's figures for the four distance indicators."""
     from django.utils import timezone  # noqa: PLC0415
 

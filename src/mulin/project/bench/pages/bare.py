@@ -19,7 +19,7 @@ from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.models import Attachment, Entry, Measured, Sealed, Thread
-from mulin.project.bench.pages.visits import environ
+from mulin.project.bench.pages.visits import build_wsgi_environ
 
 ROWS = 20
 View = Callable[[HttpRequest], HttpResponse]
@@ -48,45 +48,45 @@ PEOPLE = "<ul>{% for row in rows %}<li>{{ row.name }}</li>{% endfor %}</ul>"
 _templates: dict[str, Template] = {}
 
 
-def _page(template: str, **context: Any) -> HttpResponse:
+def _render_bare_page(template: str, **context: Any) -> HttpResponse:
     made = _templates.get(template)
     if made is None:
         made = _templates[template] = Template(template)
     return HttpResponse(made.render(Context(context)))
 
 
-def _matters(rows: Any, request: HttpRequest) -> HttpResponse:
+def _render_matter_page(rows: Any, request: HttpRequest) -> HttpResponse:
     shown = Paginator(rows.select_related("thread", "holder", "place"), ROWS).get_page(request.GET.get("page"))
-    return _page(MATTERS, rows=shown, count=shown.paginator.count)
+    return _render_bare_page(MATTERS, rows=shown, count=shown.paginator.count)
 
 
-def matters(request: HttpRequest) -> HttpResponse:
+def list_bare_matters(request: HttpRequest) -> HttpResponse:
     """List all matters, newest first and optionally filtered by phase and place, as a baseline view."""
     rows = Matter.objects.exclude(phase=Phase.MERGED)
     if request.GET.get("state") == "running":
         rows = rows.filter(phase__in=[*LIVE])
     if request.GET.get("place"):
         rows = rows.filter(place_path__startswith=request.GET["place"])
-    return _matters(rows.order_by("-opened_at", "-pk"), request)
+    return _render_matter_page(rows.order_by("-opened_at", "-pk"), request)
 
 
-def five(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+def list_five_due_matters(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
     """List the five open matters with the earliest deadlines, as a baseline view."""
     rows = Matter.objects.filter(phase__in=[*LIVE]).select_related("thread", "holder", "place")
-    return _page(MATTERS, rows=rows.order_by(F("due_at").asc(nulls_last=True), "-pk")[:5])
+    return _render_bare_page(MATTERS, rows=rows.order_by(F("due_at").asc(nulls_last=True), "-pk")[:5])
 
 
-def returned(request: HttpRequest) -> HttpResponse:
+def list_returned_matters(request: HttpRequest) -> HttpResponse:
     """List the matters returned to the office, as a baseline view."""
-    return _matters(Matter.objects.filter(phase=Phase.RETURNED).order_by("due_at", "-pk"), request)
+    return _render_matter_page(Matter.objects.filter(phase=Phase.RETURNED).order_by("due_at", "-pk"), request)
 
 
-def matter(number: str) -> View:
+def build_bare_matter_view(number: str) -> View:
     """Return a baseline view of one matter with its entries, commitments, photos and voices."""
 
     def view(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         row = Matter.objects.select_related("thread", "holder").get(thread__number=number)
-        return _page(
+        return _render_bare_page(
             MATTER,
             row=row,
             lines=Entry.objects.filter(thread=row.thread_id).order_by("seq"),
@@ -98,61 +98,67 @@ def matter(number: str) -> View:
     return view
 
 
-def waiting(path: str) -> View:
+def build_bare_desk_view(path: str) -> View:
     """Return a baseline view of a community's eight most urgent waiting voices and eight matters."""
 
     def view(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         voices = Voice.objects.filter(state=Voice.State.WAITING, place_path__startswith=path)
         rows = Matter.objects.filter(phase__in=[*LIVE], place_path__startswith=path)
         return HttpResponse(
-            _page(VOICES, rows=voices.select_related("thread", "words").order_by("due_at")[:8]).content
-            + _page(MATTERS, rows=rows.select_related("thread", "holder", "place").order_by("due_at")[:8]).content
+            _render_bare_page(VOICES, rows=voices.select_related("thread", "words").order_by("due_at")[:8]).content
+            + _render_bare_page(
+                MATTERS, rows=rows.select_related("thread", "holder", "place").order_by("due_at")[:8]
+            ).content
         )
 
     return view
 
 
-def held(group: str) -> View:
+def build_bare_unit_view(group: str) -> View:
     """Return a baseline view of the open matters assigned to a unit."""
 
     def view(request: HttpRequest) -> HttpResponse:
-        return _matters(Matter.objects.filter(holder__uuid=group, phase__in=[*LIVE]).order_by("due_at", "pk"), request)
+        return _render_matter_page(
+            Matter.objects.filter(holder__uuid=group, phase__in=[*LIVE]).order_by("due_at", "pk"), request
+        )
 
     return view
 
 
-def register(request: HttpRequest) -> HttpResponse:
+def list_bare_register_entries(request: HttpRequest) -> HttpResponse:
     """List the register's entries, newest first, as a baseline view."""
     shown = Paginator(Entry.objects.select_related("thread").order_by("-seq"), 50).get_page(request.GET.get("page"))
-    return _page(LINES, rows=shown, count=shown.paginator.count)
+    return _render_bare_page(LINES, rows=shown, count=shown.paginator.count)
 
 
-def meeting(number: str) -> View:
+def build_bare_meeting_view(number: str) -> View:
     """Return a baseline view of one meeting with its agenda and attendance."""
 
     def view(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         row = Meeting.objects.select_related("thread", "place").get(thread__number=number)
         came = Attendance.objects.filter(meeting=row)
-        return _page(MEETING, row=row, items=row.agenda.order_by("order"), came=came)
+        return _render_bare_page(MEETING, row=row, items=row.agenda.order_by("order"), came=came)
 
     return view
 
 
-def search(path: str, words: str) -> View:
+def build_bare_search_view(path: str, words: str) -> View:
     """Return a baseline view of the matters and people whose title or name contains the words."""
 
     def view(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         rows = Matter.objects.filter(place_path__startswith=path, title__contains=words)
         people = Person.objects.filter(place_path__startswith=path, name__contains=words)
         return HttpResponse(
-            _page(MATTERS, rows=rows.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]).content
-            + _page(PEOPLE, rows=people[:ROWS]).content
+            _render_bare_page(
+                MATTERS, rows=rows.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]
+            ).content
+            + _render_bare_page(PEOPLE, rows=people[:ROWS]).content
         )
 
     return view
 
 
-def save(place: Place) -> View:
+def build_bare_intake_view(place: Place) -> View:
     """Return a baseline view that inserts a voice's rows with no validation, register entry or permission check."""
 
     def view(request: HttpRequest) -> HttpResponse:
@@ -182,7 +188,7 @@ def save(place: Place) -> View:
     return view
 
 
-def clear() -> None:
+def delete_bare_voices() -> None:
     """Delete the voices that the baseline intake view inserted, as they have no register entries."""
     rows = Voice.objects.filter(recorded_by="bare")
     words = list(rows.values_list("words_id", flat=True))
@@ -191,12 +197,12 @@ def clear() -> None:
     Sealed.objects.filter(pk__in=words).delete()
 
 
-def ask(view: View, path: str, form: dict[str, str] | None = None) -> bytes:
+def call_bare_view(view: View, path: str, form: dict[str, str] | None = None) -> bytes:
     """Call a baseline view with a WSGI request and return the response body."""
-    return view(WSGIRequest(environ(path, form=form))).content
+    return view(WSGIRequest(build_wsgi_environ(path, form=form))).content
 
 
-def distances(_request: HttpRequest) -> HttpResponse:
+def show_bare_indicators(_request: HttpRequest) -> HttpResponse:
     """Return the sub-district's latest stored indicator figures as plain text, as a baseline view."""
     rows = Measured.objects.filter(place="BG/").order_by("-month")[:20]
     return HttpResponse("".join(f"{row.key}{row.good}{row.n}" for row in rows), content_type="text/plain")

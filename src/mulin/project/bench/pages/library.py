@@ -21,16 +21,20 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.project.bench import Figure, Missing
 from mulin.project.bench.pages import measuring, town
-from mulin.project.bench.pages.visits import Browser, signed_in
+from mulin.project.bench.pages.visits import Browser, build_signed_in_browser
 from mulin.project.imports import history
-from mulin.project.imports.lists import KINDS, bring_in
-from mulin.project.spreadsheet import read
-from mulin.project.spreadsheet.fields import guess
+from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.spreadsheet import read_spreadsheet
+from mulin.project.spreadsheet.fields import guess_column_mapping
 
-SIGNS, TIMES, BROKEN = "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远", 40, (7, 500, 900)
+TITLE_CHARACTERS, TIMES, BROKEN_LINES = (
+    "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远",
+    40,
+    (7, 500, 900),
+)
 
 
-def _street(residents: int) -> Station:
+def _create_library_station(residents: int) -> Station:
     now = timezone.now()
     street = Place.objects.create(kind="street", code="BG", path="BG/", name="百果街道")
     home = Place.objects.create(kind="community", code="GH", path="BG/GH/", name="桂花新村社区", parent=street)
@@ -56,27 +60,39 @@ def _street(residents: int) -> Station:
     return setup.open_lending_station(facility=room, group=group, by=SYSTEM, now=now)
 
 
-def _import(books: int) -> Iterator[Figure]:
+def _bench_book_import(books: int) -> Iterator[Figure]:
     chance = random.Random(1)  # noqa: S311
     rows = [
-        ["".join(chance.choices(SIGNS, k=6)), f"作者{n % 900}", "百果书社", "2019", "", f"I247.5/{n}", f"TS{n:06}"]
+        [
+            "".join(chance.choices(TITLE_CHARACTERS, k=6)),
+            f"作者{n % 900}",
+            "百果书社",
+            "2019",
+            "",
+            f"I247.5/{n}",
+            f"TS{n:06}",
+        ]
         for n in range(books)
     ]
-    for at, (column, text) in zip(BROKEN, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True):
+    for at, (column, text) in zip(BROKEN_LINES, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True):
         # Spreadsheet lines count from 1, and the first is the header.
         rows[at - 2][column] = text
     data = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
     began, cpu, now = time.perf_counter(), time.process_time(), timezone.now()
-    sheet, kind = read(data), KINDS["books"]
-    source = history.begin(kind="books", name="books.xlsx", data=data, by=SYSTEM, now=now)
-    plan = bring_in(kind, sheet, guess(kind.fields, sheet.head), by=SYSTEM, now=now, leave_out=True, source=source)
+    sheet, kind = read_spreadsheet(data), IMPORT_TYPES["books"]
+    source = history.create_import_record(kind="books", name="books.xlsx", data=data, by=SYSTEM, now=now)
+    plan = import_list(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=now, leave_out=True, source=source
+    )
     note = f"{plan.new:,} came in from XLSX; {time.process_time() - cpu:.1f} s of CPU"
     yield Figure("import.s", round(time.perf_counter() - began, 1), "s", target=30, note=note)
-    named = len({one.line for one in plan.problems} & set(BROKEN)) if len(plan.problems) == len(BROKEN) else 0
-    yield Figure("import.broken_named", named, target=len(BROKEN), at_most=False)
+    named = (
+        len({one.line for one in plan.problems} & set(BROKEN_LINES)) if len(plan.problems) == len(BROKEN_LINES) else 0
+    )
+    yield Figure("import.broken_named", named, target=len(BROKEN_LINES), at_most=False)
 
 
-def _earlier_loans(station: Station) -> None:
+def _create_loan_history(station: Station) -> None:
     """Create one loan for every copy, leaving every twentieth still out."""
     then, people = timezone.now() - timedelta(days=9), list(Person.objects.order_by("-pk")[:1000])
     rows = []
@@ -88,7 +104,7 @@ def _earlier_loans(station: Station) -> None:
     Loan.objects.bulk_create(rows, 500)
 
 
-def _cost(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
+def _bench_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
     """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
     acts[0]()
     queries, spent = len(measuring.questions(acts[1])), []
@@ -100,14 +116,14 @@ def _cost(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
     yield Figure(f"{name}.queries", queries)
 
 
-def figures(books: int, residents: int) -> Iterator[Figure]:
+def bench_library(books: int, residents: int) -> Iterator[Figure]:
     """Fill an empty database with books and residents, then time import, search, lending and return."""
-    station, now = _street(residents), timezone.now()
-    yield from _import(books)
-    _earlier_loans(station)
-    town.analyse()
+    station, now = _create_library_station(residents), timezone.now()
+    yield from _bench_book_import(books)
+    _create_loan_history(station)
+    town.update_planner_statistics()
     first, *readers = (issue_neighbour_card(one, by=SYSTEM, now=now) for one in Person.objects.order_by("pk")[:9])
-    desk = signed_in(sign_in_by_card(first.card, pin=first.pin, now=now), how="card")
+    desk = build_signed_in_browser(sign_in_by_card(first.card, pin=first.pin, now=now), how="card")
     free = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
     copies, lines = list(free[:TIMES]), []
     for reader in readers:
@@ -124,10 +140,14 @@ def figures(books: int, residents: int) -> Iterator[Figure]:
 
         return act
 
-    yield from _cost("find", [get(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies])
-    yield from _cost("find_common", [get(Browser(), f"/borrow/?q={quote(sign)}") for sign in SIGNS])
-    yield from _cost("loan", [scan(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)])
+    yield from _bench_requests("find", [get(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies])
+    yield from _bench_requests(
+        "find_common", [get(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
+    )
+    yield from _bench_requests(
+        "loan", [scan(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
+    )
     if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
         raise Missing("有的书没有借出去")
-    yield from _cost("line_page", [get(desk, line) for line in lines])
-    yield from _cost("return", [scan("/desk/lend/", copy.barcode) for copy in copies])
+    yield from _bench_requests("line_page", [get(desk, line) for line in lines])
+    yield from _bench_requests("return", [scan("/desk/lend/", copy.barcode) for copy in copies])

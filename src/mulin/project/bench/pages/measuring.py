@@ -16,12 +16,12 @@ from django.test.utils import CaptureQueriesContext
 from mulin.apps.voice.queries import counted
 from mulin.core.records import fragment_cache
 from mulin.project.bench import Figure
-from mulin.project.bench.pages.routes import Route
+from mulin.project.bench.pages.routes import BenchmarkedPage
 
-WARM = 3
+WARM_UP_REQUESTS = 3
 
 
-def server_cpu() -> float:
+def get_database_cpu_seconds() -> float:
     """Return the CPU seconds of this connection's PostgreSQL process, or 0 if they cannot be read."""
     if connection.vendor != "postgresql":
         return 0.0
@@ -33,16 +33,16 @@ def server_cpu() -> float:
     return 0.0
 
 
-def _spent(act: Callable[[], bytes], times: int) -> tuple[float, float, float]:
+def _time_requests(act: Callable[[], bytes], times: int) -> tuple[float, float, float]:
     """Return this process's CPU, the database server's CPU and wall time, in milliseconds per request."""
-    served, wall, cpu = server_cpu(), time.perf_counter(), time.process_time()
+    served, wall, cpu = get_database_cpu_seconds(), time.perf_counter(), time.process_time()
     for _ in range(times):
         act()
     cpu, wall = time.process_time() - cpu, time.perf_counter() - wall
-    return cpu / times * 1e3, (server_cpu() - served) / times * 1e3, wall / times * 1e3
+    return cpu / times * 1e3, (get_database_cpu_seconds() - served) / times * 1e3, wall / times * 1e3
 
 
-def questions(act: Callable[[], bytes]) -> list[str]:
+def capture_sql_queries(act: Callable[[], bytes]) -> list[str]:
     """Run a request and return the SELECT, INSERT, UPDATE and DELETE statements it executes."""
     with CaptureQueriesContext(connection) as asked:
         act()
@@ -51,7 +51,7 @@ def questions(act: Callable[[], bytes]) -> list[str]:
 
 
 @contextmanager
-def after_writing() -> Iterator[None]:
+def disable_page_caches() -> Iterator[None]:
     """Turn off fragment and count caching, so that pages cost what they do right after a write."""
     cache.clear()
     before = fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS
@@ -62,20 +62,20 @@ def after_writing() -> Iterator[None]:
         fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS = before
 
 
-def page(route: Route, *, yardstick: Route, rounds: int, times: int) -> Iterator[Figure]:
+def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: int, times: int) -> Iterator[Figure]:
     """Measure one page: uncached against the public matter list, then cached against its baseline view."""
-    with after_writing():
-        for _ in range(WARM):
+    with disable_page_caches():
+        for _ in range(WARM_UP_REQUESTS):
             route.ours()
             route.bare()
             yardstick.ours()
-        queries, plain = len(questions(route.ours)), len(questions(route.bare))
-        turns = [[sum(_spent(one.ours, times)[:2]) for one in (route, yardstick)] for _ in range(rounds)]
+        queries, plain = len(capture_sql_queries(route.ours)), len(capture_sql_queries(route.bare))
+        turns = [[sum(_time_requests(one.ours, times)[:2]) for one in (route, yardstick)] for _ in range(rounds)]
         anew, listed = (statistics.median(part) for part in zip(*turns, strict=True))
     ours, bare = [], []
     for _ in range(rounds):
-        ours.append(_spent(route.ours, times))
-        bare.append(_spent(route.bare, times))
+        ours.append(_time_requests(route.ours, times))
+        bare.append(_time_requests(route.bare, times))
     cpu, served, wall = (statistics.median(part) for part in zip(*ours, strict=True))
     bare_cpu, bare_served, _wall = (statistics.median(part) for part in zip(*bare, strict=True))
     note = f"wall {wall:.1f} ms"
@@ -99,6 +99,6 @@ def page(route: Route, *, yardstick: Route, rounds: int, times: int) -> Iterator
     yield Figure(f"{route.name}.ratio_to_bare", round((cpu + served) / (bare_cpu + bare_served), 2), "×", rounds)
 
 
-def load() -> str:
+def format_load_average() -> str:
     """Return the machine's three load averages as text."""
     return " ".join(f"{part:.1f}" for part in os.getloadavg())

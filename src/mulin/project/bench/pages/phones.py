@@ -31,11 +31,11 @@ from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import list_communities
 from mulin.project.bench import Figure, Missing
-from mulin.project.bench.pages.visits import BadAnswer, signed_in
-from mulin.project.demo.serving import HOST, free_port
+from mulin.project.bench.pages.visits import BadAnswer, build_signed_in_browser
+from mulin.project.demo.serving import HOST, find_free_port
 
 PHONES, BYTES_A_SECOND, PAGES, FILM_BYTES = 30, 125_000, 30, 50 * 2**20
-FILM, FIRST_PORT, PATIENCE = f"{'0' * 64}.mp4", 8443, 120
+FILM, FIRST_PORT, STARTUP_TIMEOUT_SECONDS = f"{'0' * 64}.mp4", 8443, 120
 CADDYFILE = Path(mulin.__file__).parents[2] / "deploy" / "Caddyfile"
 SERVE = (
     "import sys, django; django.setup(); from mulin.project.serving.web import Server; "
@@ -43,7 +43,7 @@ SERVE = (
 )
 
 
-def caddyfile(films: Path, outer: int, inner: int) -> str:
+def build_local_caddyfile(films: Path, outer: int, inner: int) -> str:
     """Return the deployment Caddyfile with this run's ports and folder, no admin endpoint and a local certificate."""
     text = CADDYFILE.read_text(encoding="utf-8")
     for ours, here in (
@@ -59,7 +59,7 @@ def caddyfile(films: Path, outer: int, inner: int) -> str:
 
 
 @contextmanager
-def _running(*command: str, **env: str) -> Iterator[None]:
+def _run_background_process(*command: str, **env: str) -> Iterator[None]:
     quiet = subprocess.DEVNULL
     with subprocess.Popen(command, env=os.environ | env, stdout=quiet, stderr=quiet) as server:  # noqa: S603 - our own
         try:
@@ -68,7 +68,7 @@ def _running(*command: str, **env: str) -> Iterator[None]:
             server.terminate()
 
 
-class Site:
+class ProxyClient:
     """An HTTPS client for the benchmark's Caddy proxy."""
 
     def __init__(self, folder: Path, port: int, cookies: str) -> None:
@@ -103,25 +103,27 @@ class Site:
         return got * 8 / 1e6 / (time.monotonic() - began)
 
 
-def _worker() -> str:
+def _create_worker_cookies() -> str:
     """Create a signed-in worker and return the session's Cookie header."""
     now = timezone.now()
     login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
     grant_role(login, role="worker", place=list_communities()[0], by=SYSTEM, now=now)
-    return "; ".join(f"{name}={value}" for name, value in signed_in(login, how="password").cookies.items())
+    return "; ".join(
+        f"{name}={value}" for name, value in build_signed_in_browser(login, how="password").cookies.items()
+    )
 
 
-def _started(folder: Path, port: int, cookies: str) -> Site:
-    for _second in range(PATIENCE):
+def _wait_for_servers(folder: Path, port: int, cookies: str) -> ProxyClient:
+    for _second in range(STARTUP_TIMEOUT_SECONDS):
         time.sleep(1)
         with suppress(OSError, BadAnswer):
-            site = Site(folder, port, cookies)
+            site = ProxyClient(folder, port, cookies)
             site.time_desk_page()
             return site
-    raise Missing(f"Caddy and Mulin did not answer within {PATIENCE} s.")
+    raise Missing(f"Caddy and Mulin did not answer within {STARTUP_TIMEOUT_SECONDS} s.")
 
 
-def watching(rounds: int) -> Iterator[Figure]:
+def bench_film_streaming(rounds: int) -> Iterator[Figure]:
     """Time the desk page with and without streaming phones, on a database that already has a community.
 
     Raises
@@ -136,15 +138,15 @@ def watching(rounds: int) -> Iterator[Figure]:
     alone, beside, rates = list[float](), list[float](), list[float]()
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
-        films, inner, cookies = folder / "films", free_port(FIRST_PORT), _worker()
-        outer = free_port(inner + 1)
+        films, inner, cookies = folder / "films", find_free_port(FIRST_PORT), _create_worker_cookies()
+        outer = find_free_port(inner + 1)
         films.mkdir()
         (films / FILM).write_bytes(os.urandom(FILM_BYTES))
-        (folder / "Caddyfile").write_text(caddyfile(films, outer, inner), encoding="utf-8")
-        stack.enter_context(_running(sys.executable, "-c", SERVE, f"{HOST}:{inner}"))
+        (folder / "Caddyfile").write_text(build_local_caddyfile(films, outer, inner), encoding="utf-8")
+        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{HOST}:{inner}"))
         homes = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
-        stack.enter_context(_running(caddy, "run", "--config", str(folder / "Caddyfile"), **homes))
-        site = _started(folder, outer, cookies)
+        stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **homes))
+        site = _wait_for_servers(folder, outer, cookies)
         for _round in range(rounds):
             alone += [site.time_desk_page() for _page in range(PAGES)]
             stop = threading.Event()

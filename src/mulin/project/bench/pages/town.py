@@ -18,7 +18,7 @@ SEED = 1
 
 
 @dataclass(frozen=True)
-class Size:
+class TownSize:
     """The number of residents and matters in a benchmark town."""
 
     residents: int
@@ -30,15 +30,15 @@ class Size:
         return Path(tempfile.gettempdir()) / "mulin-bench" / f"{__version__}-{self.residents}-{self.matters}"
 
 
-FULL, QUICK = Size(50_000, 20_000), Size(1500, 600)
+FULL, QUICK = TownSize(50_000, 20_000), TownSize(1500, 600)
 
 
-def set_up(size: Size, url: str = "") -> None:
+def set_up_django_for_town(size: TownSize, url: str = "") -> None:
     """Set up Django in the benchmark town's folder, in a process that has not set it up yet."""
-    at(size.folder, url)
+    set_up_django_in_folder(size.folder, url)
 
 
-def at(folder: Path, url: str = "") -> None:
+def set_up_django_in_folder(folder: Path, url: str = "") -> None:
     """Set up Django with its data in a folder, or on the PostgreSQL at `url` with its files in the folder."""
     folder.mkdir(parents=True, exist_ok=True)
     os.environ.update(
@@ -58,31 +58,33 @@ def _refuse_real_data() -> None:
     """Stop before invented people are written into an installation whose DATABASE_URL is in the environment."""
     from mulin.project.demo import build  # noqa: PLC0415
 
-    if not build.is_empty() and build.standing() is None:
+    if not build.is_database_empty() and build.find_installed_demo() is None:
         raise Missing("The database of DATABASE_URL is not empty. Name an empty one, or unset it for a throw-away one.")
 
 
-def say(text: str) -> None:
+def print_progress(text: str) -> None:
     """Show a progress message on standard error if it is a terminal."""
     if sys.stderr.isatty():
         sys.stderr.write(f"\r{text:<70}\r")
         sys.stderr.flush()
 
 
-def fill(size: Size, today: date) -> list[str]:
+def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
     """Seed the benchmark town into an empty, migrated database and return the findings of `mulin verify`."""
     from mulin.core.records import checks  # noqa: PLC0415
     from mulin.project.bench.pages import twins  # noqa: PLC0415
     from mulin.project.demo import build  # noqa: PLC0415
 
-    build.fill(build.Options(today, seed=SEED, residents=size.residents), progress=lambda what, _part: say(what))
-    for done in twins.multiply(size.matters, others=size.matters // 6, seed=SEED):
-        say(f"{done} 件")
-    analyse()
+    build.seed_database(
+        build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda what, _part: print_progress(what)
+    )
+    for done in twins.clone_up_to_size(size.matters, others=size.matters // 6, seed=SEED):
+        print_progress(f"{done} 件")
+    update_planner_statistics()
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
-def analyse() -> None:
+def update_planner_statistics() -> None:
     """Run ANALYZE, so that queries are planned as in a database that has been in use for long."""
     from django.db import connection  # noqa: PLC0415
 
@@ -90,7 +92,7 @@ def analyse() -> None:
         cursor.execute("ANALYZE")
 
 
-def standing(size: Size) -> bool:
+def is_town_built(size: TownSize) -> bool:
     """Return whether the database already holds a benchmark town of this size."""
     from django.db import connection  # noqa: PLC0415
 
@@ -99,10 +101,10 @@ def standing(size: Size) -> bool:
 
     if "voice_matter" not in connection.introspection.table_names():
         return False
-    return build.standing() is not None and Matter.objects.count() >= size.matters
+    return build.find_installed_demo() is not None and Matter.objects.count() >= size.matters
 
 
-def build_town(size: Size) -> None:
+def build_town(size: TownSize) -> None:
     """Build the benchmark town unless the database already holds it.
 
     Raises
@@ -116,24 +118,24 @@ def build_town(size: Size) -> None:
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
-    if standing(size):
-        build.make_tables()
+    if is_town_built(size):
+        build.migrate_database()
         return
-    today = to_local_date(year.latest_morning(timezone.now()))
+    today = to_local_date(year.compute_demo_end_time(timezone.now()))
     if connection.vendor == "sqlite":
         entry: dict[str, Any] = connection.settings_dict
         target = Path(str(entry["NAME"]))
-        with build.scratch(target, size.folder / "files"):
-            build.make_tables()
-            wrong = fill(size, today)
+        with build.use_scratch_database(target, size.folder / "files"):
+            build.migrate_database()
+            wrong = seed_benchmark_town(size, today)
     else:
-        build.make_tables()
-        wrong = fill(size, today)
+        build.migrate_database()
+        wrong = seed_benchmark_town(size, today)
     if wrong:
         raise Missing("；".join(wrong[:5]))
 
 
-def working_copy(size: Size) -> None:
+def switch_to_database_copy(size: TownSize) -> None:
     """Switch SQLite to a copy of the database, so that writes made while measuring are not kept."""
     from django.db import connection  # noqa: PLC0415
 
@@ -148,7 +150,7 @@ def working_copy(size: Size) -> None:
     connection.settings_dict["NAME"] = copy
 
 
-def leave() -> None:
+def close_database_connections() -> None:
     from django.db import connections  # noqa: PLC0415
 
     connections.close_all()

@@ -32,17 +32,19 @@ from mulin.core.records.numbering import format_register_number
 from mulin.core.records.sealed import compute_text_mac
 from mulin.core.records.writing import EntryData, write_to_register
 
-YEARS = 1000  # days over which what is closed is spread
-FEW = 6  # days over which what is running is spread
+CLOSED_SPREAD_DAYS = 1000  # days over which what is closed is spread
+OPEN_SPREAD_DAYS = 6  # days over which what is running is spread
 CHUNK = 250  # matters of one transaction
-ALONE = frozenset({"met", "merged", "unmerged", "recounted", "unlinked", "unlinked_from", "redacted", "corrected"})
+UNCLONEABLE_EVENT_TYPES = frozenset(
+    {"met", "merged", "unmerged", "recounted", "unlinked", "unlinked_from", "redacted", "corrected"}
+)
 DAY = re.compile(r"\d{4}-\d\d-\d\d")
 MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d\S*")
 
 Row = TypeVar("Row", bound=Model)
 
 
-def again(row: Row, by: timedelta, **changes: Any) -> Row:
+def clone_row(row: Row, by: timedelta, **changes: Any) -> Row:
     """Return an unsaved copy of a row with a new UUID, all dates shifted by `by`, and the given changes."""
     values: dict[str, Any] = {}
     for column in row._meta.concrete_fields:  # noqa: SLF001 - Django's own documented way to the fields
@@ -58,7 +60,7 @@ def again(row: Row, by: timedelta, **changes: Any) -> Row:
 
 
 @dataclass
-class Original:
+class CloneSource:
     """A matter with its voices, or a voice without a matter, that can be cloned."""
 
     threads: list[Thread]
@@ -78,7 +80,7 @@ class Original:
         return self.matter.phase != Phase.CLOSED if self.matter else self.voices[0].state == Voice.State.WAITING
 
 
-def originals() -> tuple[list[Original], list[Original]]:
+def list_clone_sources() -> tuple[list[CloneSource], list[CloneSource]]:
     """Return the matters and the unlinked voices that can be cloned, leaving out any that refer to other threads."""
     texts = {str(row.uuid): row.text for row in Sealed.objects.all()}
     told: dict[int, list[Entry]] = {}
@@ -91,24 +93,26 @@ def originals() -> tuple[list[Original], list[Original]]:
     matters, others = [], []
     for matter in Matter.objects.select_related("thread").order_by("pk"):
         mine = sorted(links[matter.pk], key=lambda voice: voice.thread_id != matter.thread_id)
-        matters.append(_original(mine, matter, told, texts))
+        matters.append(_build_clone_source(mine, matter, told, texts))
     loose = [voice for voice in voices.values() if voice.state != Voice.State.LINKED]
-    others = [_original([voice], None, told, texts) for voice in loose]
+    others = [_build_clone_source([voice], None, told, texts) for voice in loose]
     return [one for one in matters if one], [one for one in others if one]
 
 
-def _original(
+def _build_clone_source(
     voices: list[Voice], matter: Matter | None, told: Mapping[int, list[Entry]], texts: Mapping[str, str]
-) -> Original | None:
+) -> CloneSource | None:
     entries = sorted((row for voice in voices for row in told[voice.thread_id]), key=lambda row: row.seq)
-    if any(row.verb in ALONE for row in entries):
+    if any(row.verb in UNCLONEABLE_EVENT_TYPES for row in entries):
         return None
     named = {name for row in entries for name in re.findall(r'"sealed":"([0-9a-f-]{36})"', row.payload)}
-    return Original([voice.thread for voice in voices], voices, matter, entries, {name: texts[name] for name in named})
+    return CloneSource(
+        [voice.thread for voice in voices], voices, matter, entries, {name: texts[name] for name in named}
+    )
 
 
 @dataclass
-class Words:
+class PayloadRewriter:
     """The replacement identifiers, MACs and date shift for the entry payloads of one clone."""
 
     by: timedelta
@@ -142,7 +146,7 @@ class Words:
         return value
 
 
-class Town:
+class CloneContext:
     """The residents who can speak in clones, and the reference numbers issued so far."""
 
     def __init__(self, seed: int) -> None:
@@ -166,7 +170,7 @@ class Town:
 
 
 @dataclass
-class Batch:
+class CloneBatch:
     """The unsaved rows of many clones, grouped in the order in which they can be inserted."""
 
     threads: list[Thread] = field(default_factory=list)
@@ -193,7 +197,7 @@ class Batch:
             writer.pending += sorted(self.lines, key=lambda pair: pair[1].at)
 
 
-class Beside:
+class RelatedRows:
     """The links, commitments, assessments, call requests and attachments of the demo's matters, read once."""
 
     def __init__(self) -> None:
@@ -214,9 +218,11 @@ class Beside:
         return self.rows.get(model, {}).get(key, [])
 
 
-def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batch: Batch) -> None:
+def clone_thread(
+    one: CloneSource, shift: timedelta, town: CloneContext, beside: RelatedRows, batch: CloneBatch
+) -> None:
     """Add a clone of a matter or voice, with all its rows and entries, to the batch."""
-    words = Words(shift)
+    words = PayloadRewriter(shift)
     sealed = {}
     for name, text in one.sealed.items():
         row, key = Sealed(text=text), secrets.token_bytes(32)
@@ -233,8 +239,8 @@ def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batc
     threads = {}
     voices: dict[int, Voice] = {}
     for thread, voice in zip(one.threads, one.voices, strict=True):
-        person, path = _neighbour(voice, town, words)
-        twin = again(
+        person, path = _pick_replacement_speaker(voice, town, words)
+        twin = clone_row(
             thread,
             shift,
             number=words.names[thread.number],
@@ -242,14 +248,14 @@ def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batc
             continues_in=words.names.get(thread.continues_in, ""),
         )
         threads[thread.pk] = twin
-        spoken = next(name for name in one.sealed if _says(one, thread, name))
-        voices[voice.pk] = again(
+        spoken = next(name for name in one.sealed if _is_voice_text(one, thread, name))
+        voices[voice.pk] = clone_row(
             voice, shift, thread=twin, words=sealed[spoken], place_path=path, slip_mac="", stack=None, **person
         )
     batch.threads += threads.values()
     batch.voices += voices.values()
     if one.matter:
-        _matter_again(one.matter, shift, beside, batch, threads=threads, voices=voices, words=words, sealed=sealed)
+        _clone_matter(one.matter, shift, beside, batch, threads=threads, voices=voices, words=words, sealed=sealed)
     for entry in one.entries:
         line = EntryData(
             entry.verb,
@@ -261,11 +267,13 @@ def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batc
         batch.lines.append((threads[entry.thread_id], line))
 
 
-def _says(one: Original, thread: Thread, name: str) -> bool:
+def _is_voice_text(one: CloneSource, thread: Thread, name: str) -> bool:
     return any(row.thread_id == thread.pk and row.verb == "heard" and name in row.payload for row in one.entries)
 
 
-def _neighbour(voice: Voice, town: Town, words: Words) -> tuple[dict[str, int | None], str]:
+def _pick_replacement_speaker(
+    voice: Voice, town: CloneContext, words: PayloadRewriter
+) -> tuple[dict[str, int | None], str]:
     """Return field values and the place path for a random resident who replaces a voice's speaker."""
     if voice.speaker is None:
         return {"place_id": voice.place_id}, voice.place_path
@@ -275,54 +283,56 @@ def _neighbour(voice: Voice, town: Town, words: Words) -> tuple[dict[str, int | 
     return {"speaker_id": pk, "place_id": place}, path
 
 
-def _matter_again(
+def _clone_matter(
     matter: Matter,
     shift: timedelta,
-    beside: Beside,
-    batch: Batch,
+    beside: RelatedRows,
+    batch: CloneBatch,
     *,
     threads: Mapping[int, Thread],
     voices: Mapping[int, Voice],
-    words: Words,
+    words: PayloadRewriter,
     sealed: Mapping[str, Sealed],
 ) -> None:
     thread = threads[matter.thread_id]
     opener = next(voice for voice in voices.values() if voice.thread is thread)
     where = {"place_id": opener.place_id, "place_path": opener.place_path}
-    twin = again(matter, shift, thread=thread, klass_from=matter.klass_from, **where)
+    twin = clone_row(matter, shift, thread=thread, klass_from=matter.klass_from, **where)
     batch.matters.append(twin)
     for link in beside.list_related(VoiceLink, matter.pk):
         if link.voice_id in voices:
             first = voices.get(link.same_as_id) if link.same_as_id else None
-            batch.add(again(link, shift, voice=voices[link.voice_id], matter=twin, same_as=first))
+            batch.add(clone_row(link, shift, voice=voices[link.voice_id], matter=twin, same_as=first))
     for promise in beside.list_related(Commitment, matter.pk):
-        batch.add(again(promise, shift, matter=twin, uuid=uuid.UUID(words.names[str(promise.uuid)])))
+        batch.add(clone_row(promise, shift, matter=twin, uuid=uuid.UUID(words.names[str(promise.uuid)])))
     for judged in beside.list_related(Evaluation, matter.pk):
         said = sealed.get(str(judged.comment.uuid)) if judged.comment else None
-        batch.add(again(judged, shift, matter=twin, voice=voices[judged.voice_id], comment=said))
+        batch.add(clone_row(judged, shift, matter=twin, voice=voices[judged.voice_id], comment=said))
     for call in beside.list_related(CallRequest, matter.pk):
-        batch.add(again(call, shift, matter=twin))
+        batch.add(clone_row(call, shift, matter=twin))
     for file in beside.list_related(Attachment, matter.thread_id):
-        batch.add(again(file, shift, thread=thread))
+        batch.add(clone_row(file, shift, thread=thread))
 
 
-def multiply(matters: int, *, others: int, seed: int) -> Iterator[int]:
+def clone_up_to_size(matters: int, *, others: int, seed: int) -> Iterator[int]:
     """Clone until the town has `matters` matters, one in twenty open, plus `others` voices; yield progress."""
-    town, beside = Town(seed), Beside()
-    told, loose = originals()
+    town, beside = CloneContext(seed), RelatedRows()
+    told, loose = list_clone_sources()
     wanted = max(0, matters - Matter.objects.count())
     live, done = [one for one in told if one.lasts], [one for one in told if not one.lasts]
-    plan = [(town.chance.choice(live), town.chance.randint(0, FEW)) for _ in range(wanted // 20)]
-    plan += [(town.chance.choice(done), town.chance.randint(0, YEARS)) for _ in range(wanted - wanted // 20)]
+    plan = [(town.chance.choice(live), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(wanted // 20)]
+    plan += [
+        (town.chance.choice(done), town.chance.randint(0, CLOSED_SPREAD_DAYS)) for _ in range(wanted - wanted // 20)
+    ]
     for _ in range(others):
         one = town.chance.choice(loose)
-        plan.append((one, 0 if one.lasts else town.chance.randint(0, YEARS)))
+        plan.append((one, 0 if one.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)))
     # Oldest first, so that reference numbers and register entries follow the clones' dates.
     plan.sort(key=lambda pair: pair[0].first - timedelta(days=pair[1]))
     for start in range(0, len(plan), CHUNK):
-        batch = Batch()
+        batch = CloneBatch()
         for one, days in plan[start : start + CHUNK]:
-            tell_again(one, -timedelta(days=days), town, beside, batch)
+            clone_thread(one, -timedelta(days=days), town, beside, batch)
         batch.insert()
         yield min(start + CHUNK, len(plan))
     town.save_number_series()

@@ -28,7 +28,7 @@ class BadAnswer(RuntimeError):  # noqa: N818 - named by what it is
     """The error raised when a benchmarked page returns an unexpected status, which would void the measurement."""
 
 
-def environ(path: str, cookies: str = "", form: Mapping[str, str] | None = None) -> dict[str, Any]:
+def build_wsgi_environ(path: str, cookies: str = "", form: Mapping[str, str] | None = None) -> dict[str, Any]:
     """Build the WSGI environment of a GET request, or of a POST if a form is given."""
     body = urlencode(form).encode() if form is not None else b""
     path, _, query = path.partition("?")
@@ -78,7 +78,7 @@ class Browser:
         said: list[tuple[str, list[tuple[str, str]]]] = []
         sent = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
         answer = self.handler(
-            environ(path, sent, form), lambda status, headers, _why=None: said.append((status, headers))
+            build_wsgi_environ(path, sent, form), lambda status, headers, _why=None: said.append((status, headers))
         )
         body = b"".join(answer)
         getattr(answer, "close", lambda: None)()
@@ -92,7 +92,7 @@ class Browser:
         return body
 
 
-def signed_in(login: Login, *, how: str) -> Browser:
+def build_signed_in_browser(login: Login, *, how: str) -> Browser:
     """Return a browser signed in as a login, past the second factor where one is needed."""
     session = SessionStore()
     session[SESSION_KEY] = str(login.pk)
@@ -109,7 +109,7 @@ def signed_in(login: Login, *, how: str) -> Browser:
     return browser
 
 
-def with_slip(number: str) -> Browser:
+def build_receipt_browser(number: str) -> Browser:
     """Return a browser whose session has already entered the secret of a voice's receipt."""
     session = SessionStore()
     session[SLIPS] = [number]

@@ -14,8 +14,8 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
-from mulin.project.bench import Figure, Missing, Options, cpu_s
-from mulin.project.bench.cluster import database_url
+from mulin.project.bench import Figure, Missing, Options, get_cpu_seconds
+from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
 
 TITLE = "voice: recording, listing, searching and grouping 10,000 and 100,000 voices, and how each grows"
@@ -24,12 +24,12 @@ SEARCH_MS = {"sqlite": 5.0, "postgresql": 10.0}
 SEED = 1
 
 
-def label(size: int) -> str:
+def format_size_label(size: int) -> str:
     """Format a number of voices as it appears in figure names.
 
     Examples
     --------
-    >>> label(100_000)
+    >>> format_size_label(100_000)
     '1e5'
     """
     return f"1e{round(math.log10(size))}"
@@ -39,42 +39,47 @@ def run(options: Options) -> Iterator[Figure]:
     """Grow a town in an empty database and measure voice handling at each size."""
     sizes = QUICK if options.quick else (*SIZES, MILLION) if options.million else SIZES
     with ExitStack() as stack:
-        url = stack.enter_context(database_url(options, os.environ.get("DATABASE_URL", "")))
+        url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
-        town.at(folder, url)
+        town.set_up_django_in_folder(folder, url)
         try:
-            yield from growing(sizes, options)
+            yield from bench_growing_town(sizes, options)
         finally:
-            town.leave()
+            town.close_database_connections()
 
 
-def growing(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
+def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
     """Grow the default database from size to size, measure at each, and yield the growth exponents."""
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.core.records import checks  # noqa: PLC0415
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
-    from mulin.project.bench.voice.crowd import Crowd  # noqa: PLC0415
+    from mulin.project.bench.voice.crowd import VoiceGenerator  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
-    build.make_tables()
+    build.migrate_database()
     now = timezone.now()
-    build.fill(build.Options(to_local_date(year.latest_morning(now)), seed=SEED, residents=400, communities=("GH",)))
-    crowd = Crowd(seed=SEED, now=now)
+    build.seed_database(
+        build.DemoOptions(to_local_date(year.compute_demo_end_time(now)), seed=SEED, residents=400, communities=("GH",))
+    )
+    crowd = VoiceGenerator(seed=SEED, now=now)
     grown: dict[str, list[tuple[int, float]]] = {}
     for size in sizes:
-        began = cpu_s()
+        began = get_cpu_seconds()
         for done in crowd.add_voices(size - Voice.objects.count()):
-            town.say(f"{done} 条")
-        town.analyse()
+            town.print_progress(f"{done} 条")
+        town.update_planner_statistics()
         yield Figure(
-            f"build.cpu_s@{label(size)}", round(cpu_s() - began, 1), "s", note=f"{Voice.objects.count()} voices"
+            f"build.cpu_s@{format_size_label(size)}",
+            round(get_cpu_seconds() - began, 1),
+            "s",
+            note=f"{Voice.objects.count()} voices",
         )
         wrong = [f"{one.where}: {one.what}" for one in checks.run_integrity_checks()]
         if wrong:
             raise Missing("；".join(wrong[:5]))
-        for figure in figures(size, options):
+        for figure in bench_voices_at_size(size, options):
             yield figure
             base = figure.name.partition("@")[0]
             if figure.value and base.endswith(("p95_ms", "cpu_s")):
@@ -83,23 +88,27 @@ def growing(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
         (few, first), (many, last) = points[0], points[-1]
         # The slope on a log-log scale: 0 is constant cost, 1 is linear growth.
         slope = math.log(last / first) / math.log(many / few)
-        yield Figure(f"growth_exponent.{name}", round(slope, 2), note=f"{label(few)} to {label(many)}; 1 is linear")
+        yield Figure(
+            f"growth_exponent.{name}",
+            round(slope, 2),
+            note=f"{format_size_label(few)} to {format_size_label(many)}; 1 is linear",
+        )
 
 
-def figures(size: int, options: Options) -> Iterator[Figure]:
+def bench_voices_at_size(size: int, options: Options) -> Iterator[Figure]:
     """Measure search, intake, lists, suggestions and topic grouping at the town's current size."""
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.project.bench.voice import questions, working  # noqa: PLC0415
 
-    at, each = label(size), 10 if options.quick else 40
+    at, each = format_size_label(size), 10 if options.quick else 40
     texts = dict(Voice.objects.values_list("pk", "words__text"))
-    asked = questions.questions(list(texts.values()), each)
-    yield from questions.speed(asked, at, SEARCH_MS[options.database])
-    yield from questions.exactness(asked[:: 2 if size <= MILLION // 10 else 20], texts, at)
-    yield working.intake(at, 60 if options.quick else 300)
-    yield working.lists(at, 3 if options.quick else 10)
-    yield from working.suggestions(at, each)
+    asked = questions.generate_search_queries(list(texts.values()), each)
+    yield from questions.bench_search_speed(asked, at, SEARCH_MS[options.database])
+    yield from questions.bench_search_accuracy(asked[:: 2 if size <= MILLION // 10 else 20], texts, at)
+    yield working.bench_voice_intake(at, 60 if options.quick else 300)
+    yield working.bench_list_pages(at, 3 if options.quick else 10)
+    yield from working.bench_similar_voices(at, each)
     began = time.process_time()
-    groups = working.refresh_topics()
+    groups = working.count_voice_topics()
     spent = time.process_time() - began
     yield Figure(f"topics_refresh.cpu_s@{at}", round(spent, 2), "s", note=f"{groups} topics")

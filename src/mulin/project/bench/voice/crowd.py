@@ -31,15 +31,15 @@ from mulin.core.records.models import Sealed, SealKey, Series, Thread
 from mulin.core.records.numbering import format_register_number
 from mulin.core.records.sealed import compute_text_mac
 from mulin.core.records.writing import EntryData, write_to_register
-from mulin.project.bench.voice.sentences import sentences
+from mulin.project.bench.voice.sentences import generate_report_texts
 
 CHUNK = 2000  # voices of one transaction
-MATTERS = 4  # one voice in so many opens a matter
+VOICES_PER_MATTER = 4  # one voice in so many opens a matter
 KLASS = "ordinary"
 
 
 @dataclass(frozen=True)
-class Quarter:
+class VoiceSource:
     """A community's doors, from which generated voices come, and the committee responsible there."""
 
     code: str
@@ -47,22 +47,22 @@ class Quarter:
     committee: Group
 
 
-def quarters() -> list[Quarter]:
+def list_voice_sources() -> list[VoiceSource]:
     """Return up to 400 doors and the committee of every community that has doors."""
     found = []
     for place in list_communities():
         doors = list(Place.objects.filter(path__startswith=place.path, kind="door").order_by("pk")[:400])
         if doors:
-            found.append(Quarter(place.code, doors, get_community_committee(place.path)))
+            found.append(VoiceSource(place.code, doors, get_community_committee(place.path)))
     return found
 
 
-class Crowd:
+class VoiceGenerator:
     """A bulk generator of voices, recorded one second apart up to `now`."""
 
     def __init__(self, *, seed: int, now: datetime) -> None:
         self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
-        self.words, self.quarters, self.now = sentences(seed), quarters(), now
+        self.words, self.quarters, self.now = generate_report_texts(seed), list_voice_sources(), now
         self.version: ResponseClass = get_response_class_on(KLASS, to_local_date(now))
         self.series: dict[tuple[str, int], Series] = {}
 
@@ -88,7 +88,7 @@ class Crowd:
         with write_to_register(by=SYSTEM, now=self.now) as writer:
             for place, text in enumerate(texts):
                 at = self.now - timedelta(seconds=len(texts) - place)
-                writer.pending += self._build_voice_rows(text, at, rows, opens=place % MATTERS == 0)
+                writer.pending += self._build_voice_rows(text, at, rows, opens=place % VOICES_PER_MATTER == 0)
             for model, some in rows.items():
                 model._default_manager.bulk_create(some, batch_size=1000)  # noqa: SLF001 - public by name
             search_index.refresh_search_index(search.VOICE, [row.pk for row in rows[Voice]])
@@ -146,7 +146,7 @@ class Crowd:
             rows[VoiceLink].append(VoiceLink(voice=voice, matter=matter, at=at, by=SYSTEM.ref))
         return [(thread, line) for line in lines]
 
-    def _build_opened_entry(self, voice: Voice, text: str, quarter: Quarter) -> EntryData:
+    def _build_opened_entry(self, voice: Voice, text: str, quarter: VoiceSource) -> EntryData:
         at, version = voice.recorded_at, self.version
         payload = {
             "title": text.partition("，")[0][:60],
@@ -164,7 +164,7 @@ class Crowd:
         return EntryData("opened", SYSTEM.ref, "", at, payload)
 
     @staticmethod
-    def _build_matter(voice: Voice, lines: list[EntryData], quarter: Quarter) -> Matter:
+    def _build_matter(voice: Voice, lines: list[EntryData], quarter: VoiceSource) -> Matter:
         state = rules.fold_matter_entries(lines)
         if state is None:
             raise RuntimeError(lines)

@@ -24,17 +24,17 @@ READER = Viewer(ref="login:bench", grants=(Grant("voice.read"),))
 
 
 @dataclass(frozen=True)
-class Question:
+class SearchQuery:
     """A search query and the class it belongs to, such as one character or several words."""
 
     sort: str
     words: str
 
 
-def questions(texts: Sequence[str], each: int, seed: int = 1) -> list[Question]:
+def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> list[SearchQuery]:
     """Generate `each` queries per class from random pieces of the texts, including some unlikely to match."""
     dice = random.Random(f"questions {seed}")  # noqa: S311 - a made-up question
-    found = [Question("one", sign) for sign in FREQUENT]
+    found = [SearchQuery("one", sign) for sign in FREQUENT]
 
     def piece(least: int, most: int) -> str:
         while True:
@@ -45,13 +45,13 @@ def questions(texts: Sequence[str], each: int, seed: int = 1) -> list[Question]:
                 return part
 
     for sort, (least, most) in LENGTHS.items():
-        found += [Question(sort, piece(least, most)) for _ in range(each)]
-    found += [Question("several", f"{piece(1, 3)} {piece(1, 3)}") for _ in range(each)]
-    found += [Question("absent", piece(2, 3) + piece(1, 2)) for _ in range(each)]
+        found += [SearchQuery(sort, piece(least, most)) for _ in range(each)]
+    found += [SearchQuery("several", f"{piece(1, 3)} {piece(1, 3)}") for _ in range(each)]
+    found += [SearchQuery("absent", piece(2, 3) + piece(1, 2)) for _ in range(each)]
     return found
 
 
-def first_page(words: str) -> list[int]:
+def fetch_first_result_page(words: str) -> list[int]:
     """Run the search page's query and return the newest visible voice ids, plus one to show that more exist."""
     rows = gate.filter_visible(
         search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, exact=True), READER, "search"
@@ -59,7 +59,7 @@ def first_page(words: str) -> list[int]:
     return list(rows.values_list("pk", flat=True)[: SHOWN + 1])
 
 
-def took(act: Callable[[], object]) -> float:
+def time_best_run(act: Callable[[], object]) -> float:
     """Return the milliseconds of the fastest of several runs, which leaves out other load on the machine."""
     walls = []
     for _ in range(ROUNDS):
@@ -69,24 +69,24 @@ def took(act: Callable[[], object]) -> float:
     return min(walls) * 1e3
 
 
-def p95(values: Sequence[float]) -> float:
+def compute_p95(values: Sequence[float]) -> float:
     """Return the 95th percentile of the values."""
     return sorted(values)[max(0, -(-len(values) * 95 // 100) - 1)]
 
 
-def speed(asked: Sequence[Question], at: str, target: float) -> Iterator[Figure]:
+def bench_search_speed(asked: Sequence[SearchQuery], at: str, target: float) -> Iterator[Figure]:
     """Time the first page of search results, overall and for each class of query."""
     spent: dict[str, list[float]] = {}
     for one in asked:
-        spent.setdefault(one.sort, []).append(took(lambda one=one: first_page(one.words)))  # type: ignore[misc]
+        spent.setdefault(one.sort, []).append(time_best_run(lambda one=one: fetch_first_result_page(one.words)))  # type: ignore[misc]
     every = [value for values in spent.values() for value in values]
     note = f"{len(every)} questions, each the best of {ROUNDS}; median {statistics.median(every):.2f} ms"
-    yield Figure(f"search.p95_ms@{at}", round(p95(every), 3), "ms", ROUNDS, target=target, note=note)
+    yield Figure(f"search.p95_ms@{at}", round(compute_p95(every), 3), "ms", ROUNDS, target=target, note=note)
     for sort, values in spent.items():
-        yield Figure(f"search.{sort}.p95_ms@{at}", round(p95(values), 3), "ms", ROUNDS, target=target)
+        yield Figure(f"search.{sort}.p95_ms@{at}", round(compute_p95(values), 3), "ms", ROUNDS, target=target)
 
 
-def exactness(asked: Sequence[Question], texts: dict[int, str], at: str) -> Iterator[Figure]:
+def bench_search_accuracy(asked: Sequence[SearchQuery], texts: dict[int, str], at: str) -> Iterator[Figure]:
     """Measure search recall and precision against a plain substring scan of every text."""
     plain = {pk: normal(text) for pk, text in texts.items()}
     found = wanted = both = 0

@@ -20,17 +20,17 @@ from mulin.core.places.queries import list_communities
 from mulin.core.records.days import to_local_date
 from mulin.engines.text import Message, topics
 from mulin.project.bench import Figure
-from mulin.project.bench.pages.visits import Browser, signed_in
-from mulin.project.bench.voice.questions import ROUNDS, p95, took
-from mulin.project.bench.voice.sentences import sentences
+from mulin.project.bench.pages.visits import Browser, build_signed_in_browser
+from mulin.project.bench.voice.questions import ROUNDS, compute_p95, time_best_run
+from mulin.project.bench.voice.sentences import generate_report_texts
 
 WORKER = "gh-worker"
 COUNTER = Viewer(ref="login:bench", name="窗口", grants=(Grant("voice.record"), Grant("voice.read")))
 
 
-def intake(at: str, count: int) -> Figure:
+def bench_voice_intake(at: str, count: int) -> Figure:
     """Time recording voices with receipts one after another, each committed before the next."""
-    words, doors = sentences(2), list(Place.objects.filter(kind="door").order_by("pk")[:count])
+    words, doors = generate_report_texts(2), list(Place.objects.filter(kind="door").order_by("pk")[:count])
     spent, cpu = [], time.process_time()
     for turn in range(count):
         text, door = next(words), doors[turn % len(doors)]
@@ -39,24 +39,24 @@ def intake(at: str, count: int) -> Figure:
         spent.append((time.perf_counter() - began) * 1e3)
     cpu = (time.process_time() - cpu) / count * 1e3
     note = f"{count} in a row; median {statistics.median(spent):.2f} ms, CPU {cpu:.2f} ms"
-    return Figure(f"intake.p95_ms@{at}", round(p95(spent), 2), "ms", count, note=note)
+    return Figure(f"intake.p95_ms@{at}", round(compute_p95(spent), 2), "ms", count, note=note)
 
 
-def lists(at: str, pages: int) -> Figure:
+def bench_list_pages(at: str, pages: int) -> Figure:
     """Time whole requests for the public matter list and the worker's list, at several pages and filters."""
-    passer, worker = Browser(), signed_in(Login.objects.get(username=WORKER), how="password")
+    passer, worker = Browser(), build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
     public, desk = reverse("voice:matters"), reverse("voice:desk")
     asked = [(passer, f"{public}?page={page}") for page in range(1, pages + 1)]
     asked += [(passer, f"{public}?state={state}") for state in ("running", "late", "solved")]
     asked += [(passer, f"{public}?place={place.path}") for place in list_communities()[:pages]]
     asked += [(worker, f"{desk}?page={page}") for page in range(1, pages + 1)]
-    spent = [took(lambda one=one: one[0].ask(one[1])) for one in asked]  # type: ignore[misc]
+    spent = [time_best_run(lambda one=one: one[0].ask(one[1])) for one in asked]  # type: ignore[misc]
     middle = statistics.median(spent)
     note = f"{len(spent)} pages of 20, the whole request, each the best of {ROUNDS}; median {middle:.1f} ms"
-    return Figure(f"list.p95_ms@{at}", round(p95(spent), 2), "ms", note=note)
+    return Figure(f"list.p95_ms@{at}", round(compute_p95(spent), 2), "ms", note=note)
 
 
-def suggestions(at: str, count: int) -> Iterator[Figure]:
+def bench_similar_voices(at: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
     said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
     texts = [(row.words.text[:MAX_TYPED_CHARACTERS], row.place_path) for row in said]
@@ -64,14 +64,14 @@ def suggestions(at: str, count: int) -> Iterator[Figure]:
     keeper.replace_snapshot(build_full_index(to_local_date(now)))
     yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
     spent = [
-        took(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
+        time_best_run(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
         for text, path in texts
     ]
     note = f"{len(spent)} questions, each the best of {ROUNDS}; median {statistics.median(spent):.1f} ms"
-    yield Figure(f"alike.p95_ms@{at}", round(p95(spent), 2), "ms", note=note)
+    yield Figure(f"alike.p95_ms@{at}", round(compute_p95(spent), 2), "ms", note=note)
 
 
-def refresh_topics() -> int:
+def count_voice_topics() -> int:
     """Group all voices into topics and return the number of topics."""
     rows = Voice.objects.order_by("pk").values_list("words__text", "speaker", "pk", "heard_at")
     said = [Message(text, str(speaker or f"voice {pk}"), heard) for text, speaker, pk, heard in rows if text]

@@ -21,23 +21,23 @@ from mulin.core.places.queries import list_permitted_places
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
 from mulin.project.district.models import MethodCard, Offer, OfferState
-from mulin.project.district.policies import PUBLISH, SEE, need_view
-from mulin.project.district.queries import list_streets
+from mulin.project.district.policies import PUBLISH, SEE, require_district_access
+from mulin.project.district.queries import list_active_streets
 from mulin.project.district.street import offers
 
 TITLE = pgettext_lazy("menu", "各街道工作法")
 
 
-def _describe_file(file: str, **more: Any) -> dict[str, Any]:
+def _build_card_context(file: str, **more: Any) -> dict[str, Any]:
     sent, *ancestors = method_file.parse_method_file(file.encode())
     texts = [(label, getattr(sent.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
     return {"sent": sent, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **more}
 
 
 @declare_page_access(verb=SEE)
-def list_cards(request: Request) -> HttpResponse:
+def list_district_method_cards(request: Request) -> HttpResponse:
     """List the method cards that the sub-districts have published."""
-    need_view(request.viewer)
+    require_district_access(request.viewer)
     rows = gate.filter_visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
     listing = Listing(
         title=TITLE,
@@ -53,16 +53,16 @@ def list_cards(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=SEE, post=True)
-def show_card(request: Request, uuid: UUID) -> HttpResponse:
+def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
     """Show a method card, with the action that forwards it to other sub-districts."""
     by = request.viewer
     card = gate.get_visible_or_404(MethodCard.objects.filter(street__removed_at=None), by, "read", uuid=uuid)
     send = Action(
         _("推荐给其他街道"),
-        lambda form: actions.send_card(
+        lambda form: actions.forward_method_card(
             card=card, streets=list(form.cleaned_data["streets"]), by=by, now=timezone.now()
         ),
-        partial(forms.SendForm, streets=list_streets(by).exclude(pk=card.street_id)),
+        partial(forms.ForwardCardForm, streets=list_active_streets(by).exclude(pk=card.street_id)),
         note=_("街道会在待办里看到，导入以后才公开，并注明来自哪里。"),
     )
     deliveries = card.deliveries.select_related("street").order_by("street__position")
@@ -71,20 +71,20 @@ def show_card(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(TITLE, reverse("district:cards")),
         template="district/card.html",
-        context=lambda: _describe_file(card.file, deliveries=deliveries),
+        context=lambda: _build_card_context(card.file, deliveries=deliveries),
     )
     return serve_record(request, record, {"send": send}, next_step="send")
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def show_offer(request: Request, uuid: UUID) -> HttpResponse:
+def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
     """Show a method card that the district offered to this sub-district, with accept and decline actions."""
     by = request.viewer
     offer = gate.get_visible_or_404(Offer.objects.all(), by, "read", uuid=uuid)
 
-    def accept_and_redirect(form: forms.AcceptForm) -> str:
+    def accept_and_redirect(form: forms.AcceptOfferForm) -> str:
         said = form.cleaned_data
-        method = offers.accept_offer(
+        method = offers.accept_card_offer(
             offer=offer, based_on=said["revision"], place=said["place"], by=by, now=timezone.now()
         )
         return reverse("press:method", args=[method.thread.number])
@@ -93,14 +93,16 @@ def show_offer(request: Request, uuid: UUID) -> HttpResponse:
         "accept": Action(
             _("导入工作法"),
             accept_and_redirect,
-            partial(forms.AcceptForm, places=list_permitted_places(by, PUBLISH), initial={"revision": offer.revision}),
+            partial(
+                forms.AcceptOfferForm, places=list_permitted_places(by, PUBLISH), initial={"revision": offer.revision}
+            ),
             offered=offer.state != OfferState.TAKEN,
             success=_("已导入。"),
             note=_("导入以后公开，并注明来自哪里。"),
         ),
         "decline": Action(
             _("暂不采用"),
-            lambda _form: offers.decline_offer(offer=offer, by=by),
+            lambda _form: offers.decline_card_offer(offer=offer, by=by),
             offered=offer.state == OfferState.WAITING,
             note=_("区里会看到“未采用”。"),
         ),
@@ -110,6 +112,6 @@ def show_offer(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(_("工作法"), reverse("press:methods_desk")),
         template="district/card.html",
-        context=lambda: _describe_file(offer.file, offer=offer),
+        context=lambda: _build_card_context(offer.file, offer=offer),
     )
     return serve_record(request, record, offered, next_step="accept")

@@ -11,12 +11,12 @@ from mulin.apps.reports.overview_panels import format_rate
 from mulin.core.records.rates import Rate
 from mulin.core.workbench import Cell
 from mulin.project.district.models import Street
-from mulin.project.upkeep.alarms import NIGHT
+from mulin.project.upkeep.alarms import NIGHTLY_INTERVAL
 
 UNKNOWN = "—"
 
 
-def describe_state(street: Street, now: datetime) -> Cell:
+def build_connection_cell(street: Street, now: datetime) -> Cell:
     """Build a table cell that says whether a sub-district is responding, silent or removed."""
     if street.removed_at:
         return Cell(_("已移除"), style="soft")
@@ -25,7 +25,7 @@ def describe_state(street: Street, now: datetime) -> Cell:
     return Cell(_("有应答"))
 
 
-def describe_night(street: Street, name: str) -> Cell:
+def build_nightly_job_cell(street: Street, name: str) -> Cell:
     """Build a table cell with a sub-district's last backup or verification time, flagged if overdue or failed."""
     done = street.last_status.get(name)
     if not done:
@@ -33,12 +33,14 @@ def describe_night(street: Street, name: str) -> Cell:
         return Cell(never, style="late") if street.last_status else Cell(UNKNOWN)
     at = datetime.fromisoformat(done["at"])
     note = _("%(n)s 处不对") % {"n": done["findings"]} if done.get("findings") else ""
-    if not note and datetime.fromisoformat(street.last_status["made_at"]) - at > NIGHT:
+    if not note and datetime.fromisoformat(street.last_status["made_at"]) - at > NIGHTLY_INTERVAL:
         note = _("已超过一天")
     return Cell(at, note=note, style="late" if note else "")
 
 
-def describe_distance(sums: dict[str, Any] | None, again: dict[str, Any] | None, least: int, silent: str = "") -> Cell:
+def build_indicator_cell(
+    sums: dict[str, Any] | None, again: dict[str, Any] | None, least: int, silent: str = ""
+) -> Cell:
     """Build a table cell with a rate or median, its counts and any recount; `silent` labels those left out."""
     if sums is None:
         return Cell(UNKNOWN, note=_("没有可比的数"), style="soft")

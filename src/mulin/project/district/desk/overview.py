@@ -26,15 +26,21 @@ from mulin.core.records.definitions import DISTANCES
 from mulin.core.records.rates import Rate
 from mulin.core.saving import build_spreadsheet_response
 from mulin.core.workbench import Cell
-from mulin.project.district.desk.cells import UNKNOWN, describe_distance, describe_night
+from mulin.project.district.desk.cells import UNKNOWN, build_indicator_cell, build_nightly_job_cell
 from mulin.project.district.models import Alarm, Street
-from mulin.project.district.policies import RUN, SEE, need_view
-from mulin.project.district.queries import list_streets
-from mulin.project.district.totals import Distance, Row, Totals, add_distances, add_figures
+from mulin.project.district.policies import RUN, SEE, require_district_access
+from mulin.project.district.queries import list_active_streets
+from mulin.project.district.totals import (
+    DistrictIndicator,
+    DistrictTotals,
+    StreetFigures,
+    combine_distance_indicators,
+    sum_street_figures,
+)
 
 TITLE = pgettext_lazy("menu", "全区概览")
 CATEGORIES_SHOWN = 9  # about as high as the chart beside them; the others are folded
-EXPORTED = {
+EXPORT_HEADINGS = {
     "opened": "受理",
     "running": "在办",
     "late": "逾期",
@@ -50,7 +56,7 @@ EXPORTED = {
 }
 
 
-def _build_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
+def _build_figure_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
     if counts is None:
         return [Cell(UNKNOWN, style="soft")] * 5
     return [
@@ -64,7 +70,7 @@ def _build_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
     ]
 
 
-def _draw_months(row: Row, year: Period) -> str:
+def _render_monthly_sparkline(row: StreetFigures, year: Period) -> str:
     """Render a sub-district's monthly cases as a sparkline, or a dash if a missing month would misalign it."""
     if any(month.text not in row.months for month in year.months):
         return UNKNOWN
@@ -72,7 +78,7 @@ def _draw_months(row: Row, year: Period) -> str:
     return render_sparkline(row.street.title, opened, says=", ".join(map(str, opened)))
 
 
-def _build_trend(totals: Totals, year: Period) -> dict[str, Any]:
+def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]:
     """Build the monthly trend chart and table; a month that no sub-district sent is omitted, not drawn as zero."""
     months = [month for month in year.months if totals.sum_month(month.text, "opened") is not None]
     if not months:
@@ -87,12 +93,12 @@ def _build_trend(totals: Totals, year: Period) -> dict[str, Any]:
     }
 
 
-def _build_distances(
-    figures: Sequence[Distance], streets: Sequence[Street], least: int, now: datetime
+def _build_indicator_tables(
+    figures: Sequence[DistrictIndicator], streets: Sequence[Street], least: int, now: datetime
 ) -> Iterator[dict[str, Any]]:
-    def build_street_cell(one: Distance, street: Street) -> Cell:
+    def build_street_cell(one: DistrictIndicator, street: Street) -> Cell:
         sent = one.sent.get(street, {})
-        return describe_distance(sent.get("kept"), sent.get("recounted"), least)
+        return build_indicator_cell(sent.get("kept"), sent.get("recounted"), least)
 
     for heading, name in DISTANCES.items():
         if some := [one for one in figures if one.definition.heading == heading]:
@@ -100,7 +106,7 @@ def _build_distances(
                 "title": name,
                 "heads": [one.definition.title for one in some],
                 "total": [
-                    describe_distance(
+                    build_indicator_cell(
                         one.compute_total(), one.compute_total(recounted=True), least, str(one.definition.silent)
                     )
                     for one in some
@@ -110,9 +116,9 @@ def _build_distances(
             }
 
 
-def _build_export(totals: Totals, period: Period) -> Iterator[list[object]]:
+def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
     streets = [row.street for row in totals.rows]
-    month, figures = add_distances(streets)
+    month, figures = combine_distance_indicators(streets)
     days, parts = f"{period.first_day}–{period.last_day}", {"good": "分子", "n": "分母", "median": "中位数"}
     columns = [
         (one, part)
@@ -120,10 +126,20 @@ def _build_export(totals: Totals, period: Period) -> Iterator[list[object]]:
         for part in (("median", "n") if one.definition.shape.name == "MEDIAN" else ("good", "n"))
     ]
     heads = [f"{month:%Y-%m} {one.definition.title}（{parts[part]}）" for one, part in columns]
-    yield ["街道", "统计期间", "数据情况", "最近应答", *EXPORTED.values(), "版本", "最近备份", "最近核对", *heads]
+    yield [
+        "街道",
+        "统计期间",
+        "数据情况",
+        "最近应答",
+        *EXPORT_HEADINGS.values(),
+        "版本",
+        "最近备份",
+        "最近核对",
+        *heads,
+    ]
 
     def list_counts(counts: Counter[str] | None) -> list[object]:
-        return ["" if counts is None else counts[name] for name in EXPORTED]
+        return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
 
     def list_sums(sums: Iterator[dict[str, Any] | None]) -> list[object]:
         values = (one[part] if one else None for one, (_figure, part) in zip(sums, columns, strict=True))
@@ -131,7 +147,7 @@ def _build_export(totals: Totals, period: Period) -> Iterator[list[object]]:
 
     for row in totals.rows:
         street, state = row.street, "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
-        upkeep = [describe_night(street, name).exported for name in ("backup", "verification")]
+        upkeep = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
         kept = list_sums(one.sent.get(street, {}).get("kept") for one, _part in columns)
         version = street.last_status.get("version", "")
         yield [street.name, days, state, street.answered_at or "", *list_counts(row.counts), version, *upkeep, *kept]
@@ -155,34 +171,36 @@ def _build_export(totals: Totals, period: Period) -> Iterator[list[object]]:
     ]
 
 
-def _describe_reach(streets: Sequence[Street], now: datetime) -> str:
+def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> str:
     fresh = sum(not street.is_stale(now) for street in streets)
     return _("%(n)s 个街道，%(fresh)s 个有应答") % {"n": len(streets), "fresh": fresh} if streets else ""
 
 
 @declare_page_access(verb=SEE, or_verb=RUN)
-def show_overview(request: Request) -> HttpResponse:
+def show_district_overview(request: Request) -> HttpResponse:
     """Show every sub-district's figures in the fixed order, with the district totals."""
-    need_view(request.viewer)
-    now, streets = timezone.now(), list(list_streets(request.viewer))
+    require_district_access(request.viewer)
+    now, streets = timezone.now(), list(list_active_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
     period, least = Period.ending_now(now, span), get_minimum_sample_on(to_local_date(now))
-    totals = add_figures(streets, [month.text for month in period.months], now)
-    if file := build_spreadsheet_response(request, TITLE, lambda: _build_export(totals, period), discloses=NOBODY):
+    totals = sum_street_figures(streets, [month.text for month in period.months], now)
+    if file := build_spreadsheet_response(
+        request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY
+    ):
         return file
     heads = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
     # If no sub-district has sent figures, the total is shown as unknown, not as zero.
-    total = _build_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
-    month, figures = add_distances(streets)
+    total = _build_figure_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
+    month, figures = combine_distance_indicators(streets)
     alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
     year = Period.ending_now(now, TREND_MONTHS)
     categories = [
-        (name or UNKNOWN, _build_cells(counts, least))
+        (name or UNKNOWN, _build_figure_cells(counts, least))
         for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))
     ]
     context = {
         "title": TITLE,
-        "subtitle": _describe_reach(streets, now),
+        "subtitle": _describe_responding_streets(streets, now),
         "span": span,
         "spans": SPANS,
         "totals": totals,
@@ -190,22 +208,22 @@ def show_overview(request: Request) -> HttpResponse:
         "heads": heads,
         "headline": list(zip(heads, total, strict=True)),
         "total": total,
-        "trend": _build_trend(totals, year),
+        "trend": _build_trend_context(totals, year),
         "categories": categories[:CATEGORIES_SHOWN],
         "more_categories": categories[CATEGORIES_SHOWN:],
         "rows": [
             (
                 row,
-                _draw_months(row, year),
+                _render_monthly_sparkline(row, year),
                 [
-                    *_build_cells(row.counts, row.least),
+                    *_build_figure_cells(row.counts, row.least),
                     Cell(row.street.last_status.get("version", UNKNOWN)),
-                    *(describe_night(row.street, name) for name in ("backup", "verification")),
+                    *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
                 ],
             )
             for row in totals.rows
         ],
         "month": month,
-        "distances": list(_build_distances(figures, streets, least, now)),
+        "distances": list(_build_indicator_tables(figures, streets, least, now)),
     }
     return render(request, "district/overview.html", context)

@@ -19,13 +19,13 @@ from mulin.core.exports import NOBODY
 from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
-from mulin.project.district.desk.cells import describe_night, describe_state
+from mulin.project.district.desk.cells import build_connection_cell, build_nightly_job_cell
 from mulin.project.district.models import Alarm, Street, WitnessedCode
-from mulin.project.district.policies import RUN, SEE, holds, need_view
+from mulin.project.district.policies import RUN, SEE, has_sitewide_permission, require_district_access
 
 TITLE = pgettext_lazy("menu", "街道接入")
 RECENT_DAYS, DIFFERING_DAYS = 14, 60
-MEANINGS = {
+ALARM_EXPLANATIONS = {
     Alarm.Kind.CHANGED: gettext_lazy(
         "区里以前读到的记录，现在内容不同了。正常的更正只会追加记录，不会这样。请问街道是否从备份恢复过，或者有人动过数据库。"
     ),
@@ -42,20 +42,20 @@ MEANINGS = {
 
 
 @declare_page_access(verb=SEE, or_verb=RUN, post=True)
-def list_streets(request: Request) -> HttpResponse:
+def list_connected_streets(request: Request) -> HttpResponse:
     """List the district's sub-districts, with removed ones last."""
     by, now = request.viewer, timezone.now()
-    need_view(by)
+    require_district_access(by)
     offered = {
         "read": Action(
             _("立即读取"),
-            lambda _form: reverse("jobs:progress", args=[actions.ask_reading(by=by, now=now).uuid]),
+            lambda _form: reverse("jobs:progress", args=[actions.queue_street_poll(by=by, now=now).uuid]),
             note=_("各街道每小时自动读取一次。"),
             success="",
             icon="rotate-ccw",
         )
     }
-    if holds(by, RUN):
+    if has_sitewide_permission(by, RUN):
         offered["add"] = Action(
             _("接入街道"),
             lambda form: actions.add_street(by=by, now=now, **form.cleaned_data).url,
@@ -69,11 +69,11 @@ def list_streets(request: Request) -> HttpResponse:
         rows=sorted(rows, key=lambda street: street.removed_at is not None),
         columns=[
             Column(gettext_lazy("街道"), lambda street: Cell(street.title, street.url, street.address)),
-            Column(gettext_lazy("状态"), lambda street: describe_state(street, now), wraps=True),
+            Column(gettext_lazy("状态"), lambda street: build_connection_cell(street, now), wraps=True),
             Column(gettext_lazy("最近应答"), "answered_at"),
             Column(gettext_lazy("版本"), lambda street: street.last_status.get("version", "")),
-            Column(gettext_lazy("最近备份"), lambda street: describe_night(street, "backup")),
-            Column(gettext_lazy("最近核对"), lambda street: describe_night(street, "verification")),
+            Column(gettext_lazy("最近备份"), lambda street: build_nightly_job_cell(street, "backup")),
+            Column(gettext_lazy("最近核对"), lambda street: build_nightly_job_cell(street, "verification")),
         ],
         export=Export(NOBODY),
         actions=offered,
@@ -83,7 +83,7 @@ def list_streets(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _describe_street(street: Street) -> dict[str, Any]:
+def _build_street_context(street: Street) -> dict[str, Any]:
     days: dict[date, list[WitnessedCode]] = defaultdict(list)
     for row in street.codes.order_by("-day", "pk"):
         days[row.day].append(row)
@@ -91,10 +91,10 @@ def _describe_street(street: Street) -> dict[str, Any]:
     shown = sorted({*list(days)[:RECENT_DAYS], *differing[-DIFFERING_DAYS:]}, reverse=True)
     return {
         "street": street,
-        "state": describe_state(street, timezone.now()),
+        "state": build_connection_cell(street, timezone.now()),
         "nights": [
-            (_("最近备份"), describe_night(street, "backup")),
-            (_("最近核对"), describe_night(street, "verification")),
+            (_("最近备份"), build_nightly_job_cell(street, "backup")),
+            (_("最近核对"), build_nightly_job_cell(street, "verification")),
         ],
         "witnessed": len(days),
         "codes": [(days[day][0], days[day][1:]) for day in shown],
@@ -103,7 +103,7 @@ def _describe_street(street: Street) -> dict[str, Any]:
 
 
 @declare_page_access(verb=SEE, or_verb=RUN, post=True)
-def show_street(request: Request, uuid: UUID) -> HttpResponse:
+def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
     """Show one sub-district with its alarms and witnessed check codes."""
     street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"street": street, "by": request.viewer}
@@ -111,21 +111,21 @@ def show_street(request: Request, uuid: UUID) -> HttpResponse:
     offered = {
         "move": Action(
             _("更改地址"),
-            lambda form: actions.move_street(now=now, **how, **form.cleaned_data),
+            lambda form: actions.change_street_address(now=now, **how, **form.cleaned_data),
             forms.AddressForm,
             offered=listed,
             note=_("现有的密钥会发到新地址，以确认那里是同一个街道。"),
         ),
         "token": Action(
             _("更换密钥"),
-            lambda form: actions.replace_token(now=now, **how, **form.cleaned_data),
+            lambda form: actions.replace_street_token(now=now, **how, **form.cleaned_data),
             forms.TokenForm,
             offered=listed,
             note=_("街道认可新密钥以后才保存。"),
         ),
         "position": Action(
             _("调整顺序"),
-            lambda form: actions.place_street(**how, **form.cleaned_data),
+            lambda form: actions.reorder_street(**how, **form.cleaned_data),
             forms.PositionForm,
             offered=listed,
             note=_("街道按固定顺序排列，不排名次。"),
@@ -143,20 +143,20 @@ def show_street(request: Request, uuid: UUID) -> HttpResponse:
         parent=Link(TITLE, reverse("district:streets")),
         template="district/street.html",
         facts="district/street_facts.html",
-        context=lambda: _describe_street(street),
+        context=lambda: _build_street_context(street),
     )
-    return serve_record(request, record, offered if holds(request.viewer, RUN) else {})
+    return serve_record(request, record, offered if has_sitewide_permission(request.viewer, RUN) else {})
 
 
 @declare_page_access(verb=SEE, or_verb=RUN, post=True)
-def show_alarm(request: Request, uuid: UUID) -> HttpResponse:
+def show_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
     """Show an alarm about a sub-district's history, with the form to acknowledge it."""
     by = request.viewer
     alarm = gate.get_visible_or_404(Alarm.objects.select_related("street"), by, "read", uuid=uuid)
     acknowledge = Action(
         _("确认告警"),
         lambda form: actions.acknowledge_alarm(alarm=alarm, by=by, now=timezone.now(), **form.cleaned_data),
-        forms.ReasonForm,
+        forms.AlarmReasonForm,
         offered=alarm.acknowledged_at is None,
         note=_("请先向街道问清，例如是否从备份恢复过。不要写居民的个人信息。告警和原因一直留存，不能再改。"),
     )
@@ -167,9 +167,9 @@ def show_alarm(request: Request, uuid: UUID) -> HttpResponse:
         template="district/alarm.html",
         facts="district/street_facts.html",
         context=lambda: {
-            **_describe_street(alarm.street),
+            **_build_street_context(alarm.street),
             "alarm": alarm,
-            "meaning": MEANINGS[Alarm.Kind(alarm.kind)],
+            "meaning": ALARM_EXPLANATIONS[Alarm.Kind(alarm.kind)],
             "who": get_public_actor_names([alarm.acknowledged_by]).get(alarm.acknowledged_by, ""),
         },
     )

@@ -23,30 +23,30 @@ from mulin.project.district.entry_text import get_top_place
 from mulin.project.district.models import Offer
 from mulin.project.district.street import counting, offers
 from mulin.project.district.validation import InvalidAnswerError, conform_to_schema
-from mulin.project.upkeep.facts import gather
+from mulin.project.upkeep.facts import collect_system_status
 
-MOST_CARDS = 200
-keyed = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
+MAX_CARDS = 200
+district_endpoint = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
 
 
-def _read_month(given: Mapping[str, Any], name: str, now: datetime) -> months.Month:
+def _parse_month_parameter(given: Mapping[str, Any], name: str, now: datetime) -> months.Month:
     """Parse a month query parameter, defaulting to the current month."""
     return months.Month(months.parse_month(given.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
 
 
-def _get_hash(seq: int) -> str | None:
+def _find_entry_hash(seq: int) -> str | None:
     return Entry.objects.filter(seq=seq).values_list("hash", flat=True).first()
 
 
-@keyed(
+@district_endpoint(
     f"{shapes.ROOT}/status",
     name="district_status",
     summary=gettext_lazy("是哪个街道、什么版本，最近的备份和核对。"),
     schema=shapes.STATUS,
 )
-def status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
-    top, facts = get_top_place(), gather(now)
+    top, facts = get_top_place(), collect_system_status(now)
     backup, drill, verified = facts.backup, facts.drill, facts.verified
     return ApiResult(
         {
@@ -65,23 +65,23 @@ def status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG00
     )
 
 
-@keyed(
+@district_endpoint(
     f"{shapes.ROOT}/history",
     name="district_history",
     summary=gettext_lazy("每一天的校验码，和台账的最后一条。"),
     schema=shapes.HISTORY,
     parameters=(Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**shapes.COUNT, "default": 0}),),
 )
-def history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the register's head and every daily check code (about 16 KB a year), since any may have changed."""
     days = [
         {"day": day.isoformat(), "code": code} for day, code in Day.objects.order_by("date").values_list("date", "code")
     ]
     head = Entry.objects.order_by("-seq").values("seq", "hash").first()
-    return ApiResult({"days": days, "head": head, "entry_hash": _get_hash(given["entry"])})
+    return ApiResult({"days": days, "head": head, "entry_hash": _find_entry_hash(given["entry"])})
 
 
-@keyed(
+@district_endpoint(
     f"{shapes.ROOT}/figures",
     name="district_figures",
     summary=gettext_lazy("按月、按类别的件数，含不公开的事项，不含任何内容。"),
@@ -95,57 +95,57 @@ def history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG0
         ),
     ),
 )
-def figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return case counts by month and category, as numerators and denominators, however small."""
-    period = Period.ending_now(_read_month(given, "last", now).start, given["months"])
-    return ApiResult(counting.count_figures(period, now))
+    period = Period.ending_now(_parse_month_parameter(given, "last", now).start, given["months"])
+    return ApiResult(counting.count_case_figures(period, now))
 
 
-@keyed(
+@district_endpoint(
     f"{shapes.ROOT}/distances",
     name="district_distances",
     summary=gettext_lazy("四个距离的分子和分母；中位数另附每个数值的个数。"),
     schema=shapes.DISTANCES,
     parameters=(Parameter("month", "The answer is of the last kept month that is not after this one.", shapes.MONTH),),
 )
-def distances(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_distance_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the "four distances" indicators of the whole sub-district, never of one community."""
-    return ApiResult(counting.count_distances(_read_month(given, "month", now).first, now))
+    return ApiResult(counting.collect_distance_indicators(_parse_month_parameter(given, "month", now).first, now))
 
 
-def _describe_offer(offer: Offer) -> dict[str, Any]:
+def _serialize_offer(offer: Offer) -> dict[str, Any]:
     return {"card": str(offer.card), "revision": offer.revision, "state": offer.state}
 
 
-@keyed(
+@district_endpoint(
     f"{shapes.ROOT}/methods",
     name="district_methods",
     summary=gettext_lazy("本街道公开的工作法，以及区里推荐的工作法办得怎样。"),
     schema=shapes.METHODS,
 )
-def method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's public method card files and the state of each card offered by the district."""
-    own = methods.list_published_methods().filter(home="").order_by("-pk")[:MOST_CARDS]
+    own = methods.list_published_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     return ApiResult(
         {
             "files": [methods.export_method_file(one, to_local_date(now)).decode() for one in own],
-            "offers": [_describe_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
+            "offers": [_serialize_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
         }
     )
 
 
-@keyed(
+@district_endpoint(
     f"{shapes.ROOT}/offers",
     name="district_offers",
     summary=gettext_lazy("向街道推荐一条工作法；街道导入以后才公开。"),
     schema=shapes.OFFER,
     body=shapes.SENT_CARD,
 )
-def offer_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def receive_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Accept a method card offered by the district; sending the same revision again changes nothing."""
     try:
         file = conform_to_schema(given["body"], shapes.SENT_CARD)["file"]
-        return ApiResult(_describe_offer(offers.receive_offer(file=file, now=now)))
+        return ApiResult(_serialize_offer(offers.store_card_offer(file=file, now=now)))
     except InvalidAnswerError as error:
         raise BadQuestion(str(gettext_lazy("%(name)s 写得不对。") % {"name": "file"})) from error
     except Refusal as refusal:

@@ -24,13 +24,15 @@ from mulin.core.measured import IndicatorCell, IndicatorHistory
 from mulin.core.records import definitions
 from mulin.core.records.days import to_local_date
 from mulin.core.records.definitions import DISTANCES, Aggregation, MonthRange, shift_month
-from mulin.project.district.shapes import MONTHLY, STANDING
+from mulin.project.district.shapes import CURRENT_COUNTS, MONTHLY_COUNTS
 
 ALL = Q()
-Part = tuple[QuerySet[Any], str, Mapping[str, Q]]  # rows with their `month`, the lookup of their category, the counts
+CountQuery = tuple[
+    QuerySet[Any], str, Mapping[str, Q]
+]  # rows with their `month`, the lookup of their category, the counts
 
 
-def _by_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = False) -> QuerySet[Any]:
+def _annotate_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = False) -> QuerySet[Any]:
     edges = [*period.months, Month(period.months[-1].following)]
     starts = {month.number: month.first if days else month.start for month in edges}
     whens = (When(Q(**{f"{column}__gte": starts[one.number]}), then=one.number) for one in reversed(period.months))
@@ -39,12 +41,12 @@ def _by_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = 
     return found
 
 
-def _list_parts(period: Period, now: datetime) -> Iterator[Part]:
+def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
     """Yield the querysets and conditions to count, the same as on the sub-district's overview and rates pages."""
     figures, numbers = build_overview_figure_queries(to_local_date(now)), [month.number for month in period.months]
-    yield _by_month(figures["opened"].rows, "opened_at", period), "category", {"opened": ALL}
-    yield _by_month(figures["delivered"].rows, "delivered_at", period), "matter__category", {"delivered": ALL}
-    due = _by_month(figures["due"].rows, "due_on", period, days=True)
+    yield _annotate_month(figures["opened"].rows, "opened_at", period), "category", {"opened": ALL}
+    yield _annotate_month(figures["delivered"].rows, "delivered_at", period), "matter__category", {"delivered": ALL}
+    due = _annotate_month(figures["due"].rows, "due_on", period, days=True)
     yield due, "matter__category", {"due": ALL, "on_time": ON_TIME}
     rounds = Round.objects.exclude(result=RoundResult.MERGED)
     answered, solved, satisfied = (
@@ -63,9 +65,9 @@ def _list_parts(period: Period, now: datetime) -> Iterator[Part]:
     )
 
 
-def _count_monthly(period: Period, now: datetime) -> list[dict[str, Any]]:
-    found: dict[tuple[int, str], dict[str, int]] = defaultdict(lambda: dict.fromkeys(MONTHLY, 0))
-    for rows, category, conditions in _list_parts(period, now):
+def _count_by_month_and_category(period: Period, now: datetime) -> list[dict[str, Any]]:
+    found: dict[tuple[int, str], dict[str, int]] = defaultdict(lambda: dict.fromkeys(MONTHLY_COUNTS, 0))
+    for rows, category, conditions in _list_count_queries(period, now):
         counts = {f"n_{name}": Count("pk", filter=condition or None) for name, condition in conditions.items()}
         for month, code, *numbers in rows.order_by().values_list("month", category).annotate(**counts):
             found[month, code].update(zip(conditions, numbers, strict=True))
@@ -76,13 +78,13 @@ def _count_monthly(period: Period, now: datetime) -> list[dict[str, Any]]:
     ]
 
 
-def _count_standing(now: datetime) -> list[dict[str, Any]]:
-    states = {name: Count("pk", filter=build_state_condition(name, now)) for name in STANDING}
+def _count_open_matters(now: datetime) -> list[dict[str, Any]]:
+    states = {name: Count("pk", filter=build_state_condition(name, now)) for name in CURRENT_COUNTS}
     rows = Matter.objects.filter(phase__in=[*LIVE]).order_by().values("category").annotate(**states)
     return sorted(map(dict, rows), key=lambda row: str(row["category"]))
 
 
-def count_figures(period: Period, now: datetime) -> dict[str, Any]:
+def count_case_figures(period: Period, now: datetime) -> dict[str, Any]:
     """Count cases by month and category from the current records, along with the cases open now."""
     heard = {f"in_{month.number}": Count("pk", filter=match_voices_in_month(month)) for month in period.months}
     requests = Voice.objects.aggregate(**heard, waiting=Count("pk", filter=Q(state=Voice.State.WAITING)))
@@ -93,18 +95,18 @@ def count_figures(period: Period, now: datetime) -> dict[str, Any]:
             {"code": one.code, "name": one.name, "name_en": one.name_en}
             for one in categories.get_all_categories().values()
         ],
-        "monthly": _count_monthly(period, now),
-        "standing": _count_standing(now),
+        "monthly": _count_by_month_and_category(period, now),
+        "standing": _count_open_matters(now),
         "requests": [{"month": month.text, "heard": requests[f"in_{month.number}"]} for month in period.months],
         "waiting": requests["waiting"],
     }
 
 
-def _describe_sum(cell: IndicatorCell) -> dict[str, int | None]:
+def _serialize_indicator_sum(cell: IndicatorCell) -> dict[str, int | None]:
     return {"good": cell.good, "n": cell.n, "silent": cell.silent, "median": cell.value}
 
 
-def _count_amounts(one: definitions.IndicatorDefinition, span: MonthRange) -> list[dict[str, int]]:
+def _build_value_histogram(one: definitions.IndicatorDefinition, span: MonthRange) -> list[dict[str, int]]:
     """Count how often each value occurs, because a combined median cannot be computed from separate medians."""
     amounts: Counter[int] = Counter()
     for case, times in Counter(one.count(span)).items():
@@ -113,7 +115,7 @@ def _count_amounts(one: definitions.IndicatorDefinition, span: MonthRange) -> li
     return [{"amount": amount, "n": n} for amount, n in sorted(amounts.items())]
 
 
-def count_distances(wanted: date, now: datetime) -> dict[str, Any]:
+def collect_distance_indicators(wanted: date, now: datetime) -> dict[str, Any]:
     """Return the sub-district's stored "four distances" indicators for the last month not after `wanted`."""
     month = measuring.find_latest_stored_month(min(shift_month(wanted, 1), to_local_date(now)))
     if month is None:
@@ -131,9 +133,9 @@ def count_distances(wanted: date, now: datetime) -> dict[str, Any]:
                     "distance": one.heading,
                     "first": count.first.isoformat(),
                     "last": count.last.isoformat(),
-                    "kept": _describe_sum(count[top]),
-                    "recounted": again and _describe_sum(again),
-                    "amounts": _count_amounts(one, MonthRange(count.first, count.last)) if has_amounts else [],
+                    "kept": _serialize_indicator_sum(count[top]),
+                    "recounted": again and _serialize_indicator_sum(again),
+                    "amounts": _build_value_histogram(one, MonthRange(count.first, count.last)) if has_amounts else [],
                 }
             )
     return {"month": f"{month:%Y-%m}", "figures": figures}

@@ -19,16 +19,16 @@ from mulin.project.district.entry_text import get_top_place, lock_district
 from mulin.project.district.models import Offer, OfferState
 from mulin.project.district.policies import PUBLISH
 
-MOST_WAITING = 50
+MAX_WAITING_OFFERS = 50
 
 
-def _find_here(card: object, revision: int) -> Method | None:
+def _find_local_method_card(card: object, revision: int) -> Method | None:
     """Return the local method card if it originated here or this revision has already been imported."""
     found = Method.objects.select_related("thread").filter(uuid=str(card)).first()
     return found if found and (not found.home or found.revision >= revision) else None
 
 
-def receive_offer(*, file: str, now: datetime) -> Offer:
+def store_card_offer(*, file: str, now: datetime) -> Offer:
     """Store an offered method card; a newer revision replaces the offer, whatever was decided on the older one."""
     sent = method_file.parse_method_file(file.encode())[0]
     with transaction.atomic():
@@ -37,29 +37,29 @@ def receive_offer(*, file: str, now: datetime) -> Offer:
         if offer.revision >= sent.revision:
             return offer
         waiting = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent.uuid)
-        require(waiting.count() < MOST_WAITING, _("等街道决定的工作法太多了，请以后再推荐。"))
+        require(waiting.count() < MAX_WAITING_OFFERS, _("等街道决定的工作法太多了，请以后再推荐。"))
         offer.place_path, offer.received_at = get_top_place().path, now
         offer.revision, offer.title, offer.file = sent.revision, sent.card.title, file
-        offer.state = OfferState.TAKEN if _find_here(sent.uuid, sent.revision) else OfferState.WAITING
+        offer.state = OfferState.TAKEN if _find_local_method_card(sent.uuid, sent.revision) else OfferState.WAITING
         offer.save()
     return offer
 
 
-def accept_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
+def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
     """Import an offered method card with its origin; `based_on` is the revision that the user saw."""
     with transaction.atomic():
         offer = lock_row_or_404(Offer, pk=offer.pk)
         gate.require_permission(by, PUBLISH, offer)
         if offer.revision != based_on:
             raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
-        method = _find_here(offer.card, offer.revision)
+        method = _find_local_method_card(offer.card, offer.revision)
         method = method or methods.import_method_file(data=offer.file.encode(), place=place, by=by, now=now)
         offer.state = OfferState.TAKEN
         offer.save(update_fields=["state"])
     return method
 
 
-def decline_offer(*, offer: Offer, by: Viewer) -> None:
+def decline_card_offer(*, offer: Offer, by: Viewer) -> None:
     """Remove an offered method card from the task list; it can still be imported later."""
     gate.require_permission(by, PUBLISH, offer)
     Offer.objects.filter(pk=offer.pk, state=OfferState.WAITING).update(state=OfferState.DECLINED)
